@@ -1,6 +1,5 @@
 // lesson.ts - one lesson in three stages: the student predicts, tries to reach the goal, and reads the explanation.
 import { ExperimentView } from "../experiment/experiment";
-import type { NamedText } from "../runtime/embedded";
 import type { Experiment, Simulator } from "../runtime/simulator";
 import { Game, type ScheduleState } from "../schedule/game";
 import { ScheduleView } from "../schedule/schedule";
@@ -9,18 +8,18 @@ import { button, choiceSwitch, download, el, fill, paragraphs, type Child } from
 import { icon } from "../ui/icon";
 import { parseLesson, type Lesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
-import { keep, type LessonWork, type Stage, visit } from "../ui/visit";
+import { keep, pushAddress, visit } from "../ui/visit";
+import type { Progress, Stage } from "../ui/work";
 import { missingColumns, playReaches, resultsReach } from "./lesson_goal";
 import { askPrediction, feedback, preview, type Choice } from "./lesson_prediction";
+import { isBegun, type LessonSource, noProgress, progressOf, resetProgress } from "./lesson_progress";
 import { ExperimentRuns, playsCard } from "./lesson_runs";
-
-export type LessonSource = NamedText & Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
 
 const STAGES: Stage[] = ["Predict", "Try", "Explain"];
 
 export class LessonView implements View {
   readonly element = el("div", { class: "lesson" });
-  readonly chooser = el("div", { id: "stages" });
+  readonly chooser = el("div", { class: "lesson-chooser" });
   private readonly lesson: Lesson;
   private readonly problems = el("div", { class: "problem", role: "alert" });
   private readonly status = el("span", { id: "goal-status", role: "status" });
@@ -32,11 +31,14 @@ export class LessonView implements View {
     { id: "why", class: "primary", hidden: true },
   );
   private readonly outcome = el("div");
-  private readonly work: LessonWork;
+  private readonly again = button("Begin again", () => this.beginAgain(), { id: "begin-again" });
+  private progress: Progress;
+  /** Each stage that the student enters is an entry of the browser's history. */
+  private stage: Stage;
   /** Only an experiment has them. */
   private readonly runs: ExperimentRuns | undefined;
   /** It starts when the student first tries, and keeps its state in the other stages. */
-  private trial: View | undefined;
+  private trial: ScheduleView | ExperimentView | undefined;
 
   /** `next` is the link to the following lesson. */
   constructor(
@@ -47,20 +49,18 @@ export class LessonView implements View {
     this.lesson = parseLesson(source.text);
     if (this.lesson.kind === "experiment") this.runs = new ExperimentRuns(simulator, source.text);
 
-    const setup = this.setup();
-    const lesson = JSON.stringify(setup);
-    const stage = this.lesson.question ? "Predict" : "Try";
-    const { work } = visit();
-    this.work = work?.lesson === lesson ? work : { lesson, stage, choice: -1, isReached: false, setup };
+    this.progress = progressOf(source);
+    this.stage = visit().stage ?? this.progress.stage;
 
     this.why.append(icon("next"));
     fill(this.problems, ...paragraphs(this.lesson.problems));
-    this.show(this.work.stage);
+    this.show(this.stage);
   }
 
   onKey(event: KeyboardEvent): void {
-    if (this.work.stage === "Try") this.trial?.onKey?.(event);
-    else if (/^[a-z]$/i.test(event.key)) {
+    if (this.stage === "Try") {
+      if (this.trial instanceof ScheduleView) this.trial.onKey(event);
+    } else if (/^[a-z]$/i.test(event.key)) {
       const index = event.key.toLowerCase().charCodeAt(0) - "a".charCodeAt(0);
       this.element.querySelectorAll<HTMLElement>(".prediction button")[index]?.click();
     }
@@ -68,46 +68,46 @@ export class LessonView implements View {
 
   get played(): ScheduleSetup | undefined {
     if (this.lesson.kind !== "schedule") return undefined;
-    const { setup } = this.work;
-    return this.trial?.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) };
+    if (this.trial instanceof ScheduleView) return this.trial.played;
+    const { setup } = this.progress;
+    return { ...setup, algorithms: setup.algorithms.slice(0, 1) };
+  }
+
+  /** Shows the stage of the entry to which the browser has returned. */
+  followEntry(): void {
+    this.show(visit().stage ?? this.stage);
   }
 
   stop(): void {
-    this.trial?.stop?.();
+    this.stopTrial();
     this.runs?.stop();
   }
 
+  private stopTrial(): void {
+    if (this.trial instanceof ScheduleView) this.trial.editor.stop();
+    else this.trial?.stop();
+  }
+
   private get chosen(): Choice | undefined {
-    return this.lesson.question?.choices[this.work.choice];
+    return this.lesson.question?.choices[this.progress.choice];
   }
 
-  /** A late timer must not write into the entry of the next view, so only a lesson on the screen is saved. */
-  private save(): void {
-    const { work, trial } = this;
-    if (trial instanceof ExperimentView) {
-      work.setup.text = trial.config;
-      work.figure = trial.chosenFigure;
-    }
-    if (this.element.isConnected) keep({ work });
-  }
-
-  /** The lesson as it was handed out. */
-  private setup(): ScheduleSetup {
-    const { text, algorithms, options = [] } = this.source;
-    return { text, algorithms: algorithms?.length ? algorithms : this.lesson.algorithms, options, index: 0 };
+  private beginAgain(): void {
+    this.stopTrial();
+    this.trial = undefined;
+    fill(this.outcome);
+    this.progress = resetProgress(this.source);
+    this.enter(this.progress.stage);
   }
 
   private show(stage: Stage): void {
-    this.work.stage = stage;
-    this.save();
+    this.stage = stage;
+    keep({ stage });
     const offered = STAGES.filter((each) => each !== "Predict" || this.lesson.question);
     const stages = offered.map((each) => [each, each] as const);
-    fill(
-      this.chooser,
-      choiceSwitch("Stage of the lesson", stages, stage, (each) => {
-        this.enter(each);
-      }),
-    );
+    const switcher = choiceSwitch("Stage of the lesson", stages, stage, (each) => this.enter(each));
+    fill(this.chooser, el("div", { id: "stages" }, switcher), this.again);
+    this.again.hidden = !isBegun(this.source);
 
     if (stage === "Try") {
       this.trial ??= this.startTrial();
@@ -120,6 +120,8 @@ export class LessonView implements View {
   }
 
   private enter(stage: Stage): void {
+    if (stage !== this.stage) pushAddress(location.href);
+    this.progress.stage = stage;
     this.show(stage);
     const headline = this.element.querySelector("h1");
     headline?.setAttribute("tabindex", "-1");
@@ -129,11 +131,11 @@ export class LessonView implements View {
 
   private opening(): HTMLElement {
     const { kind, situation, question, goal } = this.lesson;
-    const script = kind === "schedule" && new Game(this.simulator, this.setup()).script;
+    const script = kind === "schedule" && new Game(this.simulator, noProgress(this.source).setup).script;
     const prediction =
       question &&
       askPrediction(question, this.chosen, (choice) => {
-        this.work.choice = question.choices.indexOf(choice);
+        this.progress.choice = question.choices.indexOf(choice);
         this.enter("Try");
       });
 
@@ -159,9 +161,9 @@ export class LessonView implements View {
   private judge(isReached: boolean, hasEnded: boolean, advice: string): void {
     const { goal, reached, kind } = this.lesson;
     const hasConditions = reached.length > 0;
-    this.work.isReached ||= hasConditions && isReached;
-    const isWon = this.work.isReached;
-    this.save();
+    this.progress.isFinished ||= hasConditions ? isReached : hasEnded;
+    const isWon = hasConditions && this.progress.isFinished;
+    this.again.hidden = !isBegun(this.source);
 
     let words = "";
     if (isWon) words = " Goal reached";
@@ -174,19 +176,19 @@ export class LessonView implements View {
     this.why.hidden = hasConditions ? !isWon : !hasEnded;
   }
 
-  private startTrial(): View {
+  private startTrial(): ScheduleView | ExperimentView {
     if (this.lesson.kind === "schedule") return this.startPlay();
     return this.startExperiment();
   }
 
-  private startPlay(): View {
+  private startPlay(): ScheduleView {
     const onState = (state: ScheduleState) => {
       this.judge(playReaches(this.lesson.reached, state), state.ended, "Press Restart.");
     };
-    return new ScheduleView(this.simulator, this.work.setup, { headline: this.headline(), onState });
+    return new ScheduleView(this.simulator, this.progress.setup, { headline: this.headline(), onState });
   }
 
-  private startExperiment(): View {
+  private startExperiment(): ExperimentView {
     const { reached, question } = this.lesson;
     const onChange = (finished?: Experiment) => {
       const rows = finished?.summaries().map(({ cells }) => cells) ?? [];
@@ -194,7 +196,7 @@ export class LessonView implements View {
       if (finished) this.runs?.keep(finished);
       const hasFeedback = finished !== undefined || this.outcome.hasChildNodes();
       if (hasFeedback && question && this.chosen) {
-        fill(this.outcome, feedback(question, this.chosen, this.runs?.changedSettings(this.work.setup.text)));
+        fill(this.outcome, feedback(question, this.chosen, this.runs?.changedSettings(this.progress.setup.text)));
       }
       if (!finished) return;
 
@@ -205,14 +207,20 @@ export class LessonView implements View {
     };
 
     const head = el("div", { class: "head" }, this.headline(), this.outcome);
-    const { setup, figure } = this.work;
-    const onShow = () => this.save();
-    return new ExperimentView(this.simulator, setup.text, { isGiven: true, head, figure, onChange, onShow });
+    const { progress } = this;
+    const view: ExperimentView = new ExperimentView(this.simulator, progress.setup.text, {
+      head,
+      figure: progress.figure,
+      onChange,
+      onEdit: (config) => (progress.setup.text = config),
+      onShow: () => (progress.figure = view.chosenFigure),
+    });
+    return view;
   }
 
   private ending(): HTMLElement {
     const { question, explanation, algorithms } = this.lesson;
-    const { setup } = this.work;
+    const { setup } = this.progress;
     // Flags of --html can change the algorithm and its options, but not the lesson's words.
     const asked = { ...setupOf(this.source.text), algorithms };
     const runs = this.runs?.card(setup.text) ?? playsCard(this.simulator, asked, setup);

@@ -5,8 +5,10 @@ import { lessons, type NamedText } from "../runtime/embedded";
 import { icon } from "../ui/icon";
 import { LessonView } from "./lesson";
 import { decodeLesson, parseLesson } from "../ui/lesson_file";
+import { isBegun, progressOf } from "./lesson_progress";
 import type { Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
+import { work } from "../ui/work";
 
 const BYTES_MAX = 1_000_000;
 
@@ -14,16 +16,24 @@ function stem({ name }: NamedText): string {
   return name.replace(/\.\w+$/, "");
 }
 
-function card(file: NamedText, index: number): HTMLElement {
+function progressMark(file: NamedText): HTMLElement | undefined {
+  if (!isBegun(file)) return undefined;
+  if (progressOf(file).isFinished) return el("small", { class: "progress finished" }, icon("yes"), " Finished");
+  return el("small", { class: "progress" }, "Begun");
+}
+
+/** `name` is the lesson's name in its address. */
+function card(file: NamedText, name: string, label: string): HTMLElement {
   const { title, kind } = parseLesson(file.text);
   return el(
     "li",
     {},
     el(
       "a",
-      { class: "card", href: lessonAddress(stem(file)) },
-      el("small", {}, `Lesson ${index + 1} · ${kind === "schedule" ? "you are the scheduler" : "experiment"}`),
+      { class: "card", href: lessonAddress(name) },
+      el("small", {}, `${label} · ${kind === "schedule" ? "you are the scheduler" : "experiment"}`),
       el("span", { dir: "auto" }, title),
+      progressMark(file),
     ),
   );
 }
@@ -63,6 +73,7 @@ function opener(onOpen: (file: NamedText) => void): HTMLElement {
     el("p", {}, "A lesson is one text file. Download a lesson, change it, and open it here."),
     input,
     problem,
+    work.files.length > 0 && el("ol", {}, ...work.files.map((file) => card(file, file.name, file.name))),
   );
 }
 
@@ -78,7 +89,7 @@ export function lessonList(onOpen: (file: NamedText) => void, problem?: string):
         el("p", {}, "Predict it, then make it happen."),
       ),
       problem && el("p", { class: "problem" }, problem),
-      el("ol", {}, ...lessons.map(card)),
+      el("ol", {}, ...lessons.map((file, index) => card(file, stem(file), `Lesson ${index + 1}`))),
       opener(onOpen),
     ),
   };

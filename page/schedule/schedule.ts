@@ -22,6 +22,8 @@ import { laterTurns, timeline } from "./schedule_timeline";
 export interface ScheduleHooks {
   /** It stands beside the menus. */
   headline?: Node;
+  /** Called at once at each edit. */
+  onEdit?: () => void;
   /** Called at the start, and after each click or edit. */
   onState?: (state: ScheduleState) => void;
   /** It is shown with the verdict and the comparison. */
@@ -49,8 +51,6 @@ export class ScheduleView {
   readonly editor: Editor;
   private readonly game: Game;
   private readonly menu: AlgorithmMenu;
-  /** The answer to "Who is aborted?": a session, or ALL_SESSIONS. */
-  private guess: number | "skipped" | undefined;
   private readonly number = el("select", { id: "schedule-number", "aria-label": "Schedule" });
   private readonly levels = el("select", { id: "levels", "aria-label": "Isolation level" });
   private readonly warnings = el("div", { class: "note" });
@@ -85,7 +85,7 @@ export class ScheduleView {
     private readonly hooks: ScheduleHooks = {},
   ) {
     this.game = new Game(simulator, setup);
-    this.editor = new Editor(setup, () => this.reload(), this.tools.edit);
+    this.editor = new Editor(setup, { onEdit: hooks.onEdit, onPause: () => this.reload() }, this.tools.edit);
 
     const onChoose = (name: string) => {
       if (name === "compare") this.showEnding();
@@ -117,11 +117,16 @@ export class ScheduleView {
       el("div", { class: "time" }, this.time, el("div", { class: "tools" }, ...Object.values(this.tools))),
       this.ending,
     );
-    this.draw();
+    this.draw(setup.guess);
   }
 
   get played(): ScheduleSetup {
     return { ...this.setup, algorithms: [this.game.algorithm] };
+  }
+
+  /** The answer to "Who is aborted?": a session, or ALL_SESSIONS. */
+  private get guess(): ScheduleSetup["guess"] {
+    return this.setup.guess;
   }
 
   /** The deadlock that the latest click has caused. */
@@ -131,7 +136,7 @@ export class ScheduleView {
   }
 
   /** Call it after a change of the setup. */
-  reload(): void {
+  private reload(): void {
     this.game.load();
     this.draw();
   }
@@ -204,7 +209,7 @@ export class ScheduleView {
   }
 
   private draw(guess?: number | "skipped"): void {
-    this.guess = guess;
+    this.setup.guess = guess;
     const { game, tools, element, deadlock } = this;
     const { script, order, state } = game;
     const isFrozen = deadlock && guess === undefined;

@@ -42,6 +42,25 @@ export function describeMistake({ line, sentence }: Mistake): string {
   return line > 0 ? `Line ${line}: ${sentence}` : sentence;
 }
 
+/** Whether the edit replaces several lines or most of the text, as pasting does. */
+function isNewText(before: string, after: string): boolean {
+  const shorter = Math.min(before.length, after.length);
+  let start = 0;
+  while (start < shorter && before[start] === after[start]) start++;
+  let end = 0;
+  while (start + end < shorter && before.at(-1 - end) === after.at(-1 - end)) end++;
+
+  const removed = before.slice(start, before.length - end).trim();
+  return removed.includes("\n") || removed.length > before.length / 2;
+}
+
+interface EditorHooks {
+  /** Called at once at each edit. */
+  onEdit: (() => void) | undefined;
+  /** Called after a pause in typing. */
+  onPause: () => void;
+}
+
 export class Editor {
   readonly element: HTMLElement;
   private readonly area = el("textarea", {
@@ -59,11 +78,12 @@ export class Editor {
   });
   private readonly marks = el("pre", { "aria-hidden": "true" });
   private readonly messages = el("div", { id: "mistakes", role: "status" });
+  private timer = 0;
 
-  /** Edits `setup` in place. `onChange` is called after a pause in typing. `opener` gets the focus back. */
+  /** Edits `setup` in place. `opener` gets the focus back. */
   constructor(
     private readonly setup: ScheduleSetup,
-    onChange: () => void,
+    { onEdit, onPause }: EditorHooks,
     private readonly opener: HTMLElement,
   ) {
     this.element = el(
@@ -85,17 +105,24 @@ export class Editor {
       if (key === "Escape") this.close();
     });
 
-    let timer: number | undefined;
     this.element.addEventListener("input", () => {
+      // A small edit replays the clicks, so that the student sees its effect. Another text begins without clicks.
+      if (isNewText(setup.text.replace(/\r\n?/g, "\n"), this.area.value)) setup.order = undefined;
       setup.text = this.area.value;
       setup.options = this.options.value
         .replace(/\s*=\s*/g, "=")
         .split(/[\s,]+/)
         .filter(Boolean);
       this.underline([]);
-      clearTimeout(timer);
-      timer = window.setTimeout(onChange, TYPING_PAUSE_MS);
+      onEdit?.();
+      this.stop();
+      this.timer = window.setTimeout(onPause, TYPING_PAUSE_MS);
     });
+  }
+
+  /** A discarded editor must not report its pause. */
+  stop(): void {
+    clearTimeout(this.timer);
   }
 
   toggle(): void {

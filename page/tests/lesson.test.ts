@@ -219,8 +219,10 @@ async function opensWrittenLesson(): Promise<void> {
   writeFileSync(join(folder, "own.sql"), text);
   ccsim("play", "own.sql", "--html", "lesson.html");
   const check = async (page: Page) => {
+    await page.setViewport(PROJECTOR);
     await press(page, ".prediction button");
     await playToEnd(page);
+    await assertOneScreen(page, "the handout");
     assert.equal(await shown(page, "h1"), MARKUP);
     assert.match(await shown(page, "#goal-status"), /Goal reached/);
   };

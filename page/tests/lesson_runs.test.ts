@@ -71,9 +71,8 @@ async function reachesInTwoWays(page: Page, ways: Way[]): Promise<void> {
     }
     assert.ok(await fitsScreen(page), `${key}: the closing screen scrolls`);
 
-    // A new visit forgets the goal, so the next way must reach it by itself.
-    await page.evaluate(() => history.replaceState(null, ""));
-    await reload(page);
+    // The next way must reach the goal by itself.
+    await press(page, "#begin-again");
     await press(page, ".prediction button");
     assert.equal(await shown(page, "#why"), "");
   }

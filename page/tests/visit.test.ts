@@ -6,6 +6,7 @@ import type { Page } from "puppeteer-core";
 import { experimentAddress } from "../ui/address";
 import { experimentEnd, shown, waitForText } from "./browser";
 import { inBrowsers, isInView, press, PROJECTOR, reload, replaceText, withPage } from "./student";
+import { openTab } from "./work";
 
 const TRANSFERS = `CREATE TABLE pasted (id INT PRIMARY KEY, balance INT);
 INSERT INTO pasted VALUES (1, 500), (2, 300);
@@ -19,11 +20,6 @@ T1: COMMIT;
 T2: COMMIT;
 `;
 const SHORT = "workload = hot_row\nalgorithm = 2pl, occ\nclients = 2, 8\nduration = 2s\n";
-
-async function openTab(page: Page, tab: string, view: string): Promise<void> {
-  await press(page, `nav [href='#${tab}']`);
-  await page.waitForSelector(view);
-}
 
 async function keepsLesson(page: Page): Promise<void> {
   await page.keyboard.type("caba");
@@ -50,12 +46,6 @@ async function keepsLesson(page: Page): Promise<void> {
   await reload(page);
   await press(page, "#stages button:nth-child(2)");
   assert.match(await shown(page, "#goal-status"), /Goal reached/);
-
-  // The list begins the lesson again.
-  await openTab(page, "lessons", ".lessons");
-  await press(page, "a.card");
-  await page.waitForSelector(".prediction");
-  assert.equal(await page.$(".prediction [aria-pressed=true]"), null);
 }
 
 async function keepsOwnLesson(page: Page): Promise<void> {

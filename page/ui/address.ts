@@ -14,6 +14,8 @@ export interface ScheduleSetup {
   index: number;
   /** The clicks so far, each as a session's name. A click sends one statement, as a step of an order of `ccsim explore`. */
   order?: string[];
+  /** The answer to "Who is aborted?" after the latest click. No address has it. */
+  guess?: number | "skipped" | undefined;
 }
 
 export const setupOf = (text: string): ScheduleSetup => ({ text, algorithms: [], options: [], index: 0 });
@@ -41,7 +43,7 @@ export type Address =
 const EXPERIMENT_LENGTH_MAX = 60_000;
 
 /** FNV-1a of the text in UTF-8. Released links contain it, so it must never change. */
-function checksumOf(text: string): string {
+export function checksumOf(text: string): string {
   let sum = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(text)) sum = Math.imul(sum ^ byte, 0x01000193);
   return (sum >>> 0).toString(16).padStart(8, "0");

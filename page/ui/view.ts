@@ -10,8 +10,6 @@ export interface View {
   onKey?: (event: KeyboardEvent) => void;
   /** The sessions that the student plays here. "All orders" opens with them. */
   readonly played?: ScheduleSetup;
-  /** The address that opens the view in its current state. */
-  readonly address?: string | undefined;
-  /** Stops the view's workers when the view is discarded. */
+  /** Stops the view's workers and timers when the view is discarded. */
   stop?: () => void;
 }

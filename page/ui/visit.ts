@@ -1,37 +1,22 @@
-// visit.ts - keeps a student's work in the current entry of the browser's history. A reload and Back return to that
-// entry, and a link begins a new one.
-import type { NamedText } from "../runtime/embedded";
-import type { ScheduleSetup } from "./address";
-
-export type Stage = "Predict" | "Try" | "Explain";
-
-/** What a student has done in a lesson. */
-export interface LessonWork {
-  /** The work is dropped if the lesson has changed. */
-  lesson: string;
-  stage: Stage;
-  /** The number of the predicted choice, or -1. */
-  choice: number;
-  isReached: boolean;
-  /** The text with the student's edits. In a config, only the text counts. */
-  setup: ScheduleSetup;
-  figure?: string | undefined;
-}
+// visit.ts - the current entry of the browser's history. A reload and Back return to that entry, and a link begins a
+// new one. An entry holds no work. It only says which part of the work it shows.
+import { saveWork, type Stage } from "./work";
 
 interface Visit {
-  work?: LessonWork;
-  /** A lesson that was opened from a file. */
-  file?: NamedText;
+  /** The stage of a lesson. */
+  stage?: Stage;
+  /** The number of the student's own text, or -1 for any other text. */
+  draft?: number;
   /** The chosen card of "All orders". */
   card?: number;
-  /** The addresses of the two tabs that keep their edits while another tab is shown. */
-  tabs?: { schedule?: string | undefined; experiment?: string | undefined } | undefined;
 }
 
 export const visit = () => (history.state ?? {}) as Visit;
 
-export function keep(part: Visit): void {
-  history.replaceState({ ...visit(), ...part }, "");
+/** Also changes the address, if it is given. The work is saved too, so that an entry still finds its part after a crash. */
+export function keep(part: Visit, address?: string): void {
+  history.replaceState({ ...visit(), ...part }, "", address);
+  saveWork();
 }
 
 /** Changes the address of the current entry. */
@@ -41,5 +26,5 @@ export function showAddress(address: string): void {
 
 /** Begins a new entry in the same view. */
 export function pushAddress(address: string): void {
-  history.pushState({ tabs: visit().tabs }, "", address);
+  history.pushState({}, "", address);
 }
