@@ -44,7 +44,7 @@ static struct saturation judge_case(const struct lock_case *test, const char *lo
         first->blocked_area_ns = 1e9 * (double)SECONDS * test->blocked_at_end / 2;
     }
     for (int row = 0; row < test->rows; row++) {
-        hotspots_add(result.hotspots, "item", row, (int64_t)(first->blocked_area_ns / test->rows));
+        hot_rows_add(&result.hotspots->locks, "item", row, (int64_t)(first->blocked_area_ns / test->rows));
     }
     add_group(test->groups[1], &types[test->groups[1].type]);
 

@@ -22,12 +22,12 @@ static void a_row_that_gets_hot_late_is_found(void **state) {
         if (i >= HOT_FROM) {
             charge(&blames, 0, HOT_NS);
         }
-        assert_true(blames.rows <= 2 * (size_t)BLAME_ROWS_KEPT);
+        assert_true(blames.waits.rows <= 2 * (size_t)BLAME_ROWS_KEPT);
     }
-    assert_true(blames.floor_ns <= all_ns / (double)BLAME_ROWS_KEPT);
+    assert_true(blames.waits.floor <= all_ns / (double)BLAME_ROWS_KEPT);
     blames_finish(&blames);
     const struct blame_entry *first = blames_next(&blames, NULL), *last = NULL;
-    assert_true(first->wait_ns <= hot_ns && first->wait_ns >= hot_ns - blames.floor_ns);
+    assert_true(first->wait_ns <= hot_ns && first->wait_ns >= hot_ns - blames.waits.floor);
     double sum_ns = 0;
     size_t count = 0;
     for (const struct blame_entry *entry = first; entry != NULL; entry = blames_next(&blames, entry), count++) {
@@ -40,4 +40,23 @@ static void a_row_that_gets_hot_late_is_found(void **state) {
     blames_free(&blames);
 }
 
-TEST_GROUP(blame, cmocka_unit_test(a_row_that_gets_hot_late_is_found))
+static void the_rows_of_aborts_have_their_own_sketch(void **state) {
+    (void)state;
+    constexpr uint64_t RARE_ROWS = 5000;
+    struct blames blames = {0};
+    blames_at(&blames, BLAME_ROW, /*id=*/1)->wait_ns = 7;
+    for (uint64_t id = 1; id <= RARE_ROWS; id++) {
+        blames_at(&blames, BLAME_ABORT_ROW, id)->count++;
+        blames_at(&blames, BLAME_ABORT_ROW, /*id=*/0)->count++;
+        assert_true(blames.aborts.rows <= 2 * (size_t)BLAME_ROWS_KEPT);
+    }
+    blames_finish(&blames);
+
+    assert_int_equal(blames.aborts.rows, BLAME_ROWS_LISTED);
+    assert_near(blames_share(&blames, blames_next_of(&blames, NULL, BLAME_ABORT_ROW)), .5, 1e-9);
+    assert_near(blames_share(&blames, blames_next_of(&blames, NULL, BLAME_ROW)), 1, 1e-9);
+    blames_free(&blames);
+}
+
+TEST_GROUP(blame, cmocka_unit_test(the_rows_of_aborts_have_their_own_sketch),
+           cmocka_unit_test(a_row_that_gets_hot_late_is_found))

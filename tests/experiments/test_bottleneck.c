@@ -133,7 +133,7 @@ static void assert_limit(const struct overload *overload, const struct run_spec 
     struct bottleneck_evidence evidence = {.read = cells_read_value, .row = &row, .algorithm = "2pl", .sql_row = ""};
 
     struct hotspots hotspots = {.waiters = 100, .deadlocked = overload->deadlocked_percent};
-    hotspots_add(&hotspots, "account", 1, 1000);
+    hot_rows_add(&hotspots.locks, "account", 1, 1000);
     if (bottleneck_needs_hotspots(&evidence, spec) &&
         bottleneck_is_typical(&evidence, &hotspots, overload->sample_tps, overload->sample_blocked)) {
         evidence.hotspots = &hotspots;

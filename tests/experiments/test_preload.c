@@ -78,7 +78,7 @@ static void add_outcome(const char *mark, const struct shop_run *shop_run,
     struct run_result result;
     simulate(&point.spec, &result);
     runner_add_outcome(&point, &result, true, out);
-    text_add(out, " %s %d", text_string(&result.audit_message), result.hotspots->row_count);
+    text_add(out, " %s %d", text_string(&result.audit_message), result.hotspots->locks.count);
     run_result_free(&result);
     workload_sql.config.discard(&options);
     spec_close(&spec);

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/core/base/text/encoding.h"
 #include "sim/core/exec/length.h"
 #include "sim/experiments/analysis/long_scan.h"
 #include "sim/experiments/analysis/warning.h"
@@ -78,8 +77,12 @@ static bool sample(const struct bottleneck_evidence *evidence, struct run_spec s
     preload_simulate(&spec, result);
 
     double blocked = result->blocked_area_ns / (result->sim_seconds * 1e9);
-    double tps = (double)result->commits / result->sim_seconds;
-    return result->status == RUN_OK && bottleneck_is_typical(evidence, result->hotspots, tps, blocked);
+    double attempts = (double)result->commits;
+    for (int reason = 0; reason < REASON_COUNT; reason++) {
+        attempts += (double)result->aborts_by_reason[reason];
+    }
+    return result->status == RUN_OK &&
+           bottleneck_is_typical(evidence, result->hotspots, attempts / result->sim_seconds, blocked);
 }
 
 /* Returns the replication of the first typical sample, or 0. Under arrivals, deadlocks may stop only some of the runs. */
@@ -150,30 +153,6 @@ static double growth_of(const struct cells *summary, size_t own_row) {
     return (tps / previous_tps - 1) / (terminals / previous_terminals - 1);
 }
 
-/* Adds the name of the row of SQL with the longest waits, and returns its share. Returns 0 if there is no such row. */
-static double add_hottest_row(const struct blames *blames, struct text *out) {
-    const struct blame_entry *hottest = blames_next_of(blames, NULL, BLAME_ROW);
-    const char *name = hottest != NULL ? hottest->words[BLAME_CAUSE] : NULL;
-    if (name == NULL || strcmp(name, BLAME_OTHER_ROWS) == 0) {
-        return 0;
-    }
-    encoding_add_plain(name, out);
-    return blames_share(blames, hottest);
-}
-
-/* The share of the waits of SQL that are in or behind a deadlock. A sample misses a jam that begins late in a run. */
-static double deadlock_share_of(const struct blames *blames) {
-    double share = 0;
-    const struct blame_entry *entry = NULL;
-    while ((entry = blames_next_of(blames, entry, BLAME_HOLDING)) != NULL) {
-        const char *cause = entry->words[BLAME_CAUSE];
-        if (cause != NULL && strcmp(cause, BLAME_IN_DEADLOCK) == 0) {
-            share += blames_share(blames, entry);
-        }
-    }
-    return share;
-}
-
 static struct bottleneck judge_with_samples(const struct experiment *experiment, struct bottleneck_evidence evidence,
                                             const struct run_spec *spec, bool may_sample) {
     struct run_result first = {0}, second = {0};
@@ -191,11 +170,12 @@ static struct bottleneck judge_with_samples(const struct experiment *experiment,
     }
 
     /* Transactions can pile up at any row by chance. A hot row is hot in a second replication too. */
-    bool names_hot_rows = bottleneck.cause == CAUSE_HOT_ROW || bottleneck.cause == CAUSE_HOT_ROWS;
+    bool has_row_of_aborts = bottleneck_words[bottleneck.cause].is_by_aborts && bottleneck.place[0] != '\0';
+    bool names_hot_rows = bottleneck.cause == CAUSE_HOT_ROW || bottleneck.cause == CAUSE_HOT_ROWS || has_row_of_aborts;
     bool rows_come_from_sample = evidence.sql_row == NULL;
     if (names_hot_rows && rows_come_from_sample) {
         bool is_typical = sample(&evidence, *spec, replication + 1, &second);
-        evidence.rows_change = is_typical && !bottleneck_same_rows(first.hotspots, second.hotspots);
+        evidence.rows_change = is_typical && !bottleneck_same_rows(first.hotspots, second.hotspots, bottleneck.loss);
         bottleneck = bottleneck_judge(&evidence, spec);
     }
 
@@ -268,17 +248,13 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     struct bottleneck_evidence evidence = {
         .read = cells_read_value, .row = &at, .algorithm = point->algorithm, .growth = growth_of(source->summary, row)};
 
-    SCOPED_TEXT(sql_row);
     struct blames blames = rows_waits_blames(source->summary, row, source->waits);
     bool has_sql_waits = blames_next(&blames, NULL) != NULL;
     if (has_sql_waits) {
-        evidence.sql_row_share = add_hottest_row(&blames, &sql_row);
-        evidence.sql_row = text_string(&sql_row);
-        evidence.sql_deadlock_share = deadlock_share_of(&blames);
+        bottleneck_read_blames(&blames, &evidence);
     }
-    blames_free(&blames);
-
     struct bottleneck bottleneck = judge_once(source->experiment, evidence, &point->spec, may_sample);
+    blames_free(&blames);
 
     /* After a failed calibration, do not promise that more load would help. The server may have a limit that the model
      * lacks. */

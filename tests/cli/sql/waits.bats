@@ -34,7 +34,7 @@ first() {
     awk 'function check(kind, n, ms) { if (count[$1, $2, $3, kind] != n || (time[$1, $2, $3, kind] - ms) ^ 2 > 1e-8) bad++ }
         NR == FNR { count[$1, $2, $3, $4] = $5; time[$1, $2, $3, $4] = $6; next }
         { ms = 1000 * $5 * $6; check("statement", $4, ms); check("row", $4, ms); check("table", $4, ms)
-          check("deadlock", $7, 0); check("failure", $8, 0); deadlocked += $7 > 0 }
+          check("deadlock", $7, 0); check("failure", $8, 0); check("abort_row", $8, 0); deadlocked += $7 > 0 }
         END { exit bad > 0 || deadlocked < 24 }' sums runs
 }
 
@@ -48,6 +48,14 @@ first() {
     grep -q 'loses the most time to contention at clients=6' said
     grep -q '%  app.sql:7  UPDATE a SET n = n + 1 WHERE id = 12$' said
     grep -q '100%  the row id = 12 of a$' said
+}
+
+@test "aborts count against their row, and a wait without a row has the name of its kind" {
+    app '-- transaction t' 'BEGIN;' 'SELECT n FROM a WHERE id = 11;' "$(add 'id = 12')" 'COMMIT;'
+    under occ,ssi,no-wait,postgres-ser,aria --json -o out >answer
+    [ "$(first abort_row cause)" = 'the row id = 12 of a' ]
+    jq -e '.limits | debug | all(.sentence | contains("the hot row (the row id = 12 of a)"))' answer
+    grep -q '^aria,.*,row,.*,the next batch,' out/waits.csv
 }
 
 @test "an advisory lock is named by its key" {

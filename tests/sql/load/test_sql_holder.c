@@ -143,13 +143,12 @@ static void a_failed_commit_names_the_statement_of_its_row(void **state) {
     }
 }
 
-/* SSN can explain a refusal only in `play`, so a timed run must not ask for that. */
-static void write_skew_under_ssn_names_no_conflict(void **state) {
+static void write_skew_under_ssn_names_the_read(void **state) {
     (void)state;
     struct run_result result = simulate("ssn", "BEGIN;" READ ";" OTHER ";\n" SLEEP "\nCOMMIT;",
                                         "BEGIN; SELECT n FROM t WHERE id = 90;" WRITE "; COMMIT", "");
     assert_non_null(blames_next_of(&result.blames, NULL, BLAME_FAILURE));
-    assert_null(blames_next_of(&result.blames, NULL, BLAME_CONFLICT));
+    assert_string_equal(largest(&result, BLAME_CONFLICT, BLAME_TEXT), READ);
     run_result_free(&result);
 }
 
@@ -183,4 +182,4 @@ TEST_GROUP(sql_holder, cmocka_unit_test(the_holder_is_the_statement_that_took_th
            cmocka_unit_test(a_holder_between_statements_has_a_cause),
            cmocka_unit_test(a_dense_series_changes_no_sample),
            cmocka_unit_test(a_failed_commit_names_the_statement_of_its_row),
-           cmocka_unit_test(write_skew_under_ssn_names_no_conflict), cmocka_unit_test(a_narrow_line_loses_whole_parts))
+           cmocka_unit_test(write_skew_under_ssn_names_the_read), cmocka_unit_test(a_narrow_line_loses_whole_parts))

@@ -65,9 +65,10 @@ static double wait_squares(const struct run_result *own, double blocked_at_end) 
 
 /* A lower bound on the waiting time at the lock with the longest queue. */
 static double worst_lock_ns(const struct hotspots *hotspots) {
-    int64_t worst_ns = hotspots->elsewhere_ns;
-    for (int i = 0; i < hotspots->row_count; i++) {
-        worst_ns = MAX(worst_ns, hotspots->rows[i].waited_ns - hotspots->rows[i].error_ns);
+    const struct hot_rows *locks = &hotspots->locks;
+    int64_t worst_ns = locks->elsewhere;
+    for (int i = 0; i < locks->count; i++) {
+        worst_ns = MAX(worst_ns, locks->items[i].weight - locks->items[i].error);
     }
     return (double)worst_ns;
 }

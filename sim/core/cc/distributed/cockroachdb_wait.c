@@ -228,6 +228,7 @@ enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struc
     }
 
     txn_explain(cc, txn, holder->id, CAUSE_AWAITED, row);
+    txn_name_wait(txn, AWAITS_ROW, row);
     (void)timestamp_wait_for(txn, holder);
     int64_t ask_after_ns = asks_now ? 0 : cockroachdb_options(cc)->push_after_ns;
     return start_wait(cc, txn, holder->id, ask_after_ns);

@@ -119,7 +119,7 @@ static void set_holder(const struct txn *txn, struct txn *holder) {
 }
 
 static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
-    struct txn *blocker = NULL;
+    const struct row *locked = NULL;
     uint32_t keys = 0;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
@@ -133,12 +133,13 @@ static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
             txn->work.validated += keys;
             return txn_refuse(txn, REASON_WRITE_CONFLICT);
         }
-        if (blocker == NULL) {
-            blocker = writelock_holder(row->record);
+        if (locked == NULL && writelock_holder(row->record) != NULL) {
+            locked = row;
         }
     }
-    if (blocker != NULL) {
-        return writelock_wait_for(txn, blocker);
+    if (locked != NULL) {
+        txn_name_wait(txn, AWAITS_ROW, locked);
+        return writelock_wait_for(txn, writelock_holder(locked->record));
     }
 
     set_holder(txn, /* holder */ txn);

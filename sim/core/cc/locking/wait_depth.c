@@ -15,6 +15,7 @@
  * sites, a transaction aborts if it would wait at two sites at once, because one grant would then break the invariant. */
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/locking/locking.h"
+#include "sim/core/kit/txn/cause.h"
 
 enum priority { PRIORITY_LENGTH, PRIORITY_RUNNING };
 struct depth_options {
@@ -54,9 +55,8 @@ static bool is_longer(struct cc *cc, const struct txn *txn, struct txn *other) {
 }
 
 static bool doom_live(struct cc *cc, const struct txn *txn, struct txn *other) {
-    (void)txn;
     if (!other->doomed) {
-        txn_doom(cc, other, REASON_DEPTH);
+        txn_doom_for(cc, other, txn, REASON_DEPTH);
     }
     return false;
 }
@@ -129,7 +129,7 @@ static enum cc_status decide_about_holder(struct cc *cc, struct txn *txn, struct
     if (!holder_aborts) {
         return txn_refuse(txn, REASON_DEPTH);
     }
-    txn_doom(cc, holder, REASON_DEPTH);
+    txn_doom_for(cc, holder, txn, REASON_DEPTH);
     return CC_WAIT;
 }
 

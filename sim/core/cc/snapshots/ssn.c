@@ -251,6 +251,17 @@ static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn 
     }
 }
 
+/* A refused commit counts against the row that has set its lower bound. */
+static void name_conflict(const struct cc *cc, const struct txn *txn, struct bounds bounds) {
+    for (size_t i = 0; i < txn->rows.count; i++) {
+        const struct row *row = &txn->rows.items[i];
+        if (is_read(row) && stamps_of(visible(txn, row->record))->replaced == bounds.low) {
+            txn_name_conflict(cc, txn->id, row->table, row->key);
+            return;
+        }
+    }
+}
+
 static enum cc_status refuse(struct cc *cc, struct txn *txn, struct bounds bounds, const struct row *current,
                              bool writes) {
     if (cause_is_wanted(cc)) {
@@ -422,6 +433,7 @@ static enum cc_status ssn_prepare(struct cc *cc, struct txn *txn) {
     uint64_t own = state->clock + 1;
     bounds.low = MIN(bounds.low, own);
     if (excludes(&bounds)) {
+        name_conflict(cc, txn, bounds);
         return refuse(cc, txn, bounds, /* current */ NULL, /* writes */ false);
     }
 

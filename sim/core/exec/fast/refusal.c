@@ -1,6 +1,7 @@
 #include "sim/core/exec/fast/refusal.h"
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/exec/measure/abort_row.h"
 #include "sim/core/exec/measure/tally_time.h"
 #include "sim/core/exec/walker/access.h"
 
@@ -70,7 +71,7 @@ static __attribute__((flatten)) bool readmit(struct world *world, struct actor *
 static bool refusal_is_free(const struct world *world) {
     const struct run_spec *spec = world->spec;
     bool is_free = distribution_is_zero(&spec->cost.cpu_abort) && distribution_is_zero(&spec->cost.cpu_purge);
-    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->timeless || spec->asks_hotspots;
+    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->timeless || abort_row_is_wanted(world);
     return world->is_plain && is_free && !is_observed;
 }
 

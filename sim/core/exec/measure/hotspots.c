@@ -7,9 +7,9 @@
 
 const char *const hotspots_station_names[HOTSPOTS_STATIONS] = {"CPUs", "disks", "log", "latch"};
 
-static struct hotspots_row *find(struct hotspots *hotspots, const char *table, int64_t key) {
-    for (int i = 0; i < hotspots->row_count; i++) {
-        struct hotspots_row *row = &hotspots->rows[i];
+static struct hot_row *find(struct hot_rows *rows, const char *table, int64_t key) {
+    for (int i = 0; i < rows->count; i++) {
+        struct hot_row *row = &rows->items[i];
         if (row->key == key && strncmp(row->table, table, HOTSPOTS_NAME_SIZE - 1) == 0) {
             return row;
         }
@@ -17,53 +17,78 @@ static struct hotspots_row *find(struct hotspots *hotspots, const char *table, i
     return NULL;
 }
 
-/* Takes an unused counter, or else the smallest one. Its old count becomes the new row's error bound. */
-static struct hotspots_row *take_over(struct hotspots *hotspots, const char *table, int64_t key) {
-    struct hotspots_row *taken = &hotspots->rows[0];
-    if (hotspots->row_count < HOTSPOTS_ROWS) {
-        taken = &hotspots->rows[hotspots->row_count++];
+/* Takes an unused counter, or else the smallest one. Its old weight becomes the new row's error bound. */
+static struct hot_row *take_over(struct hot_rows *rows, const char *table, int64_t key) {
+    struct hot_row *taken = &rows->items[0];
+    if (rows->count < HOTSPOTS_ROWS) {
+        taken = &rows->items[rows->count++];
     }
-    for (int i = 0; i < hotspots->row_count; i++) {
-        if (hotspots->rows[i].waited_ns < taken->waited_ns) {
-            taken = &hotspots->rows[i];
+    for (int i = 0; i < rows->count; i++) {
+        if (rows->items[i].weight < taken->weight) {
+            taken = &rows->items[i];
         }
     }
 
-    *taken = (struct hotspots_row){.key = key, .waited_ns = taken->waited_ns, .error_ns = taken->waited_ns};
+    *taken = (struct hot_row){.key = key, .weight = taken->weight, .error = taken->weight};
     snprintf(taken->table, sizeof taken->table, "%s", table);
     return taken;
 }
 
-static struct hotspots_row *counter_of(struct hotspots *hotspots, const char *table, int64_t key) {
-    struct hotspots_row *row = find(hotspots, table, key);
+static struct hot_row *counter_of(struct hot_rows *rows, const char *table, int64_t key) {
+    struct hot_row *row = find(rows, table, key);
     if (row == NULL) {
-        row = take_over(hotspots, table, key);
+        row = take_over(rows, table, key);
     }
     return row;
 }
 
-void hotspots_add(struct hotspots *hotspots, const char *table, int64_t key, int64_t waited_ns) {
-    CHECK(waited_ns >= 0);
+void hot_rows_add(struct hot_rows *rows, const char *table, int64_t key, int64_t weight) {
+    CHECK(weight >= 0);
     if (table == NULL) {
-        hotspots->elsewhere++;
-        hotspots->elsewhere_ns += waited_ns;
+        rows->elsewhere += weight;
         return;
     }
-    struct hotspots_row *row = counter_of(hotspots, table, key);
-    row->waits++;
-    row->waited_ns += waited_ns;
+    struct hot_row *row = counter_of(rows, table, key);
+    row->events++;
+    row->weight += weight;
+}
+
+double hot_rows_weight(const struct hot_rows *rows) {
+    double sum = 0;
+    for (int i = 0; i < rows->count; i++) {
+        sum += (double)rows->items[i].weight;
+    }
+    return sum;
+}
+
+const struct hot_row *hot_rows_worst(const struct hot_rows *rows) {
+    const struct hot_row *worst = NULL;
+    for (int i = 0; i < rows->count; i++) {
+        if (worst == NULL || rows->items[i].weight > worst->weight) {
+            worst = &rows->items[i];
+        }
+    }
+    return worst;
+}
+
+static void merge_rows(struct hot_rows *rows, const struct hot_rows *other) {
+    for (int i = 0; i < other->count; i++) {
+        const struct hot_row *from = &other->items[i];
+        struct hot_row *row = counter_of(rows, from->table, from->key);
+        row->events += from->events;
+        row->weight += from->weight;
+        row->error += from->error;
+    }
+    rows->elsewhere += other->elsewhere;
 }
 
 void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other) {
-    for (int i = 0; i < other->row_count; i++) {
-        const struct hotspots_row *from = &other->rows[i];
-        struct hotspots_row *row = counter_of(hotspots, from->table, from->key);
-        row->waits += from->waits;
-        row->waited_ns += from->waited_ns;
-        row->error_ns += from->error_ns;
+    merge_rows(&hotspots->locks, &other->locks);
+    merge_rows(&hotspots->validations, &other->validations);
+    merge_rows(&hotspots->aborts, &other->aborts);
+    for (int kind = 0; kind < AWAITS_KINDS; kind++) {
+        hotspots->waited_ns[kind] += other->waited_ns[kind];
     }
-    hotspots->elsewhere += other->elsewhere;
-    hotspots->elsewhere_ns += other->elsewhere_ns;
     hotspots->waiters += other->waiters;
     hotspots->deadlocked += other->deadlocked;
 
@@ -84,12 +109,10 @@ void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other) {
     }
 }
 
-const struct hotspots_row *hotspots_worst_row(const struct hotspots *hotspots) {
-    const struct hotspots_row *worst = NULL;
-    for (int i = 0; i < hotspots->row_count; i++) {
-        if (worst == NULL || hotspots->rows[i].waited_ns > worst->waited_ns) {
-            worst = &hotspots->rows[i];
-        }
+double hotspots_waited_ns(const struct hotspots *hotspots) {
+    double sum_ns = 0;
+    for (int kind = 0; kind < AWAITS_KINDS; kind++) {
+        sum_ns += hotspots->waited_ns[kind];
     }
-    return worst;
+    return sum_ns;
 }

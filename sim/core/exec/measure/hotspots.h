@@ -2,26 +2,33 @@
  * `ccsim plan` uses this to name the bottleneck. It is counted only if run_spec.asks_hotspots is set.
  *
  * The memory must not grow with the database, so rows are counted with the space-saving sketch (Metwally, Agrawal,
- * El Abbadi 2005), weighted by waiting time. There are HOTSPOTS_ROWS counters. A row without a counter takes over the
- * smallest, whose count becomes its error bound. A row that causes more than 1/HOTSPOTS_ROWS of all waiting always has a
- * counter.
+ * El Abbadi 2005). A sketch has HOTSPOTS_ROWS counters. A row without a counter takes over the smallest, whose weight
+ * becomes its error bound. A row with more than 1/HOTSPOTS_ROWS of the weight of all rows always has a counter.
  *
- * Invariant: the counters and `elsewhere_ns` add up exactly to TIME_LOCK_WAIT. This
- * includes waits that are unfinished at the end of the run. With several sites the sum may be larger, because the wait
- * of each branch counts. */
+ * Invariant: the sketch `locks` adds up exactly to TIME_LOCK_WAIT. This includes waits that are unfinished at the end of
+ * the run. With several sites the sum may be larger, because the wait of each branch counts. */
 #ifndef CCSIM_CORE_EXEC_MEASURE_HOTSPOTS_H
 #define CCSIM_CORE_EXEC_MEASURE_HOTSPOTS_H
 
 #include <stdint.h>
 
+#include "sim/core/store/awaited.h"
+
 enum { HOTSPOTS_ROWS = 32, HOTSPOTS_NAME_SIZE = 32 };
 
-struct hotspots_row {
+struct hot_row {
     char table[HOTSPOTS_NAME_SIZE];
     int64_t key;
-    uint64_t waits;    /* number of waits since the row got this counter */
-    int64_t waited_ns; /* the true time lies between waited_ns - error_ns and waited_ns */
-    int64_t error_ns;
+    uint64_t events; /* the number of waits or aborts since the row got this counter */
+    int64_t weight;  /* the true weight lies between weight - error and weight */
+    int64_t error;
+};
+
+/* A sketch. A wait weighs its nanoseconds, and an abort weighs 1. */
+struct hot_rows {
+    struct hot_row items[HOTSPOTS_ROWS]; /* in no order */
+    int count;
+    int64_t elsewhere; /* the weight of the events without a row, such as a wait for a snapshot */
 };
 
 enum hotspots_station { HOTSPOTS_CPU, HOTSPOTS_DISK, HOTSPOTS_LOG, HOTSPOTS_LATCH, HOTSPOTS_STATIONS };
@@ -36,24 +43,26 @@ struct hotspots_queue {
 
 struct hotspots {
     struct hotspots_queue
-        stations[HOTSPOTS_STATIONS];         /* all disks count as one; a log with group commit is not counted */
-    struct hotspots_row rows[HOTSPOTS_ROWS]; /* in no order */
-    int row_count;
-    uint64_t elsewhere; /* waits for anything but a row: a snapshot, a lock on the database */
-    int64_t elsewhere_ns;
+        stations[HOTSPOTS_STATIONS];    /* all disks count as one; a log with group commit is not counted */
+    struct hot_rows locks, validations; /* the waits that count as TIME_LOCK_WAIT, and as TIME_VALIDATION */
+    struct hot_rows aborts;
+    double waited_ns[AWAITS_KINDS]; /* the same waits, by their kind */
     /* The waiters at the ends of all slices (slices.h), and those of them that were in or behind a deadlock. */
     uint64_t waiters, deadlocked;
 };
 
 extern const char *const hotspots_station_names[HOTSPOTS_STATIONS];
 
-/* Adds a wait to a row's counter. `table` is NULL if the wait was not for a row. */
-void hotspots_add(struct hotspots *hotspots, const char *table, int64_t key, int64_t waited_ns);
+/* Adds an event to a row's counter. `table` is NULL if the event has no row. */
+void hot_rows_add(struct hot_rows *rows, const char *table, int64_t key, int64_t weight);
+/* The weight of all rows, without `elsewhere`. */
+double hot_rows_weight(const struct hot_rows *rows);
+/* Returns the row with the most weight (the first in a tie), or NULL if there is no row. */
+const struct hot_row *hot_rows_worst(const struct hot_rows *rows);
 
 /* Adds the counts of another run, including the error bounds. */
 void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other);
-
-/* Returns the row with the most waiting time (the first in a tie), or NULL if no row was waited for. */
-const struct hotspots_row *hotspots_worst_row(const struct hotspots *hotspots);
+/* The time of all waits. */
+double hotspots_waited_ns(const struct hotspots *hotspots);
 
 #endif

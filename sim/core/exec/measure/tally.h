@@ -76,9 +76,10 @@ void tally_branch_commit(struct world *world, const struct actor *branch); /* it
 void tally_sites_start(struct world *world);
 void tally_sites_finish(struct world *world);
 
-/* ---- tally_hotspots.c: call the first two only if world->hotspots is set ---- */
-void tally_hotspots_begin(struct actor *actor);                           /* a wait begins */
+/* ---- tally_hotspots.c: call the first three only if world->hotspots is set ---- */
+void tally_hotspots_begin(struct world *world, struct actor *actor);      /* a wait begins */
 void tally_hotspots_wait(struct world *world, const struct actor *actor); /* a wait ends */
+void tally_hotspots_rename(struct world *world, struct actor *actor); /* a wait goes on, perhaps for something else */
 void tally_hotspots_start(struct world *world);
 void tally_hotspots_sample(struct world *world);
 void tally_hotspots_finish(struct world *world);

@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/exec/services.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/core/exec/waits.h"
 #include "sim/core/exec/world.h"
@@ -12,15 +13,28 @@ static int64_t measured_ns(const struct world *world, int64_t from_ns) {
     return world->agenda.now_ns - MAX(from_ns, world->tally.start_ns);
 }
 
-void tally_hotspots_begin(struct actor *actor) {
-    const struct row *row = actor_awaited_row(actor);
-    actor->wait_table = row != NULL ? row->table->name : NULL;
-    actor->wait_key = row != NULL ? row->key : 0;
+void tally_hotspots_begin(struct world *world, struct actor *actor) {
+    actor->counted_wait = services_awaited_row(actor, services_awaited(world, actor));
+    actor->counted_since_ns = world->agenda.now_ns;
 }
 
 void tally_hotspots_wait(struct world *world, const struct actor *actor) {
-    if (world->sites != NULL || actor->account.cause == TIME_LOCK_WAIT) {
-        hotspots_add(world->hotspots, actor->wait_table, actor->wait_key, measured_ns(world, actor->wait_since_ns));
+    struct hotspots *hotspots = world->hotspots;
+    const struct awaited *awaited = &actor->counted_wait;
+    int64_t waited_ns = measured_ns(world, actor->counted_since_ns);
+    bool is_lock_wait = world->sites != NULL || actor->account.cause == TIME_LOCK_WAIT;
+
+    struct hot_rows *rows = is_lock_wait ? &hotspots->locks : &hotspots->validations;
+    hot_rows_add(rows, awaited->table != NULL ? awaited->table->name : NULL, awaited->key, waited_ns);
+    hotspots->waited_ns[awaited->kind] += (double)waited_ns;
+}
+
+void tally_hotspots_rename(struct world *world, struct actor *actor) {
+    struct awaited now = services_awaited_row(actor, services_awaited(world, actor));
+    const struct awaited *before = &actor->counted_wait;
+    if (now.kind != before->kind || now.table != before->table || now.key != before->key) {
+        tally_hotspots_wait(world, actor);
+        tally_hotspots_begin(world, actor);
     }
 }
 
@@ -82,10 +96,10 @@ static void add_site(struct world *world, uint32_t site) {
 
 /* Checks that the recorded waits add up to the total lock wait. */
 static void check_sum(const struct world *world) {
-    const struct hotspots *hotspots = world->hotspots;
-    wide_int sum = (wide_int)hotspots->elsewhere_ns;
-    for (int i = 0; i < hotspots->row_count; i++) {
-        sum += (uint64_t)hotspots->rows[i].waited_ns;
+    const struct hot_rows *locks = &world->hotspots->locks;
+    wide_int sum = (wide_int)locks->elsewhere;
+    for (int i = 0; i < locks->count; i++) {
+        sum += (uint64_t)locks->items[i].weight;
     }
 
     wide_int wait_ns = world->tally.time_ns[TIME_LOCK_WAIT];

@@ -140,6 +140,7 @@ enum cc_status age_lock_enqueue(struct age_locks *locks, struct txn *txn, const 
     request->queued = lock;
     request->row = txn_row_number(txn, row);
     request->wants_to_own = owns;
+    txn_name_wait(txn, AWAITS_ROW, row);
 
     request->next = find_younger(locks, lock, txn);
     if (request->next != NULL) {

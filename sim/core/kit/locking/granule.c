@@ -134,6 +134,9 @@ enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn
         enum lock_mode wanted = level == goal ? mode : lock_intention(mode);
         if (!granule_grants(row, wanted)) {
             enum cc_status status = locking_take(cc, txn, row, wanted, patience);
+            if (status == CC_WAIT && level != GRANULE_ROW) {
+                txn_name_wait(txn, AWAITS_TABLE, &txn->rows.items[path[level]]);
+            }
             if (status != CC_OK) {
                 return status;
             }

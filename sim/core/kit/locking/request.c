@@ -10,6 +10,8 @@ struct request {
     int64_t first, last; /* the keys that the request covers */
     int table;
     bool exclusive, granted;
+    bool is_for_row; /* `table` and `first` name one row */
+    bool is_for_partition;
     bool pins; /* the request has pinned the record of a sparse key */
 };
 
@@ -161,6 +163,7 @@ ALWAYS_INLINE void add_item(struct cc *cc, struct requester *member, const struc
     request->table = item->table->index;
     request->first = item->key;
     request->last = item->scan ? item->last : item->key;
+    request->is_for_row = !item->scan;
     request->pins = !item->scan && !table_is_dense(item->table, item->key);
 }
 
@@ -189,13 +192,41 @@ void request_footprint(struct cc *cc, struct txn *txn) {
     request_finish(cc, txn);
 }
 
-void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue) {
-    if (queue->last == NULL || queue->last->owner != requester_of(txn)) {
-        add_request(cc, requester_of(txn), queue, /* exclusive */ true);
+void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue, const struct table *table,
+                       int64_t key) {
+    if (queue->last != NULL && queue->last->owner == requester_of(txn)) {
+        return;
+    }
+
+    struct request *request = add_request(cc, requester_of(txn), queue, /* exclusive */ true);
+    request->is_for_partition = true;
+    if (table != NULL) {
+        request->is_for_row = true;
+        request->table = table->index;
+        request->first = key;
     }
 }
 
 static bool is_free(const struct requester *member) { return member->missing == 0 && member->watched == NULL; }
+
+/* Names the wait of a blocked transaction after its first request that is not granted. */
+static void name_wait(struct cc *cc, const struct requester *member) {
+    const struct request *request = member->first;
+    while (request != NULL && request->granted) {
+        request = request->sibling;
+    }
+
+    /* Without such a request, it waits for a range, or for its place in the sequence. */
+    struct awaited awaited = {.kind = member->watched != NULL ? AWAITS_TABLE : AWAITS_UNNAMED};
+    if (request != NULL) {
+        awaited.kind = request->is_for_partition ? AWAITS_PARTITION : AWAITS_ROW;
+    }
+    if (request != NULL && request->is_for_row) {
+        awaited.table = &cc->store->tables[request->table];
+        awaited.key = request->first;
+    }
+    txn_rename_wait(cc, member->txn, awaited);
+}
 
 void request_run(struct cc *cc, struct txn *txn) {
     struct requester *member = requester_of(txn);
@@ -224,6 +255,8 @@ void request_finish(struct cc *cc, struct txn *txn) {
     table->blocked++;
     if (is_free(member)) {
         request_run(cc, txn);
+    } else {
+        name_wait(cc, member);
     }
 }
 
@@ -232,6 +265,8 @@ void request_finish(struct cc *cc, struct txn *txn) {
 static void run_if_free(struct cc *cc, const struct requester *member) {
     if (is_free(member) && !table_of(cc)->stays_blocked) {
         request_run(cc, member->txn);
+    } else if (cc->harness->rename_wait != NULL) {
+        name_wait(cc, member);
     }
 }
 

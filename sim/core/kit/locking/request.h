@@ -4,7 +4,7 @@
  * queues. It starts when no earlier transaction has a conflicting request, and then never waits again.
  *
  *   NEW -> JOINED                  request_join
- *   JOINED -> BLOCKED or STARTED   request_footprint, or request_exclusive and request_finish
+ *   JOINED -> BLOCKED or STARTED   request_footprint, or request_partition and request_finish
  *   BLOCKED -> STARTED             request_leave of an earlier transaction, or request_run
  *
  * A row has a queue of requests. A range has none: it covers all its keys, present or absent, and its transaction is
@@ -69,8 +69,10 @@ bool request_join(struct cc *cc, struct txn *txn);
  * program without a footprint requests all keys of all tables. `txn` must be that of request_table.joined. */
 void request_footprint(struct cc *cc, struct txn *txn);
 
-/* Enters a queue that belongs to no row. A repeated request has no effect. Do not mix it with request_footprint. */
-void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue);
+/* Enters the queue of a partition. A repeated request has no effect. Do not mix it with request_footprint. A wait in the
+ * queue counts against the row for which the partition is needed. `table` is NULL if there is no such row. */
+void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue, const struct table *table,
+                       int64_t key);
 /* Ends the transaction's requests, and starts it if all are granted. */
 void request_finish(struct cc *cc, struct txn *txn);
 

@@ -24,6 +24,7 @@
 #include "sim/core/kit/txn/txn_locks.h"
 #include "sim/core/kit/txn/txn_search.h"
 #include "sim/core/kit/txn/txn_snapshot.h"
+#include "sim/core/store/awaited.h"
 #include "sim/core/store/level.h"
 #include "sim/core/store/place.h"
 #include "sim/core/store/reason.h"
@@ -142,6 +143,7 @@ struct txn {
     uint8_t asked; /* enum level: the requested level. A product may promise another (sim/core/cc/product.h) */
     struct txn_search search;
     struct txn *wait_next, *wait_previous; /* all waiting transactions, in order of wait start */
+    struct awaited awaited;                /* set by txn_name_wait, and cleared when the wait ends */
     struct txn_predicates predicates;
     VECTOR(struct scan) scans; /* the scanned ranges, oldest first */
     struct txn_few *few;       /* the initial storage of `rows` and `writes`, or NULL */

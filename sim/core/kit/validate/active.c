@@ -14,6 +14,7 @@ enum cc_status active_await_writers(struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
         installer = active_head(txn_written_row(txn, i)->record)->installer;
         if (installer != NULL) {
+            txn_name_wait(txn, AWAITS_COMMIT, txn_written_row(txn, i));
             break;
         }
     }

@@ -185,8 +185,13 @@ void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, u
 
 /* ---- Commit and abort ---- */
 
-enum cc_status cascade_prepare(const struct cascade *cascade, const struct txn *txn) {
-    return cascade->recoverable && tail_of(cascade, txn)->writers.first != NULL ? CC_WAIT : CC_OK;
+enum cc_status cascade_prepare(const struct cascade *cascade, struct txn *txn) {
+    const struct cascade_link *link = tail_of(cascade, txn)->writers.first;
+    if (!cascade->recoverable || link == NULL) {
+        return CC_OK;
+    }
+    txn_name_wait(txn, AWAITS_COMMIT, &txn->rows.items[link->row]);
+    return CC_WAIT;
 }
 
 static void drop_writers(struct cascade *cascade, struct txn *txn) {

@@ -65,7 +65,7 @@ void cascade_forget_statement(struct cascade *cascade, struct txn *txn);
  * overwrites. */
 void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, uint32_t mark);
 /* Returns CC_WAIT while the commit must wait for a writer, else CC_OK. */
-enum cc_status cascade_prepare(const struct cascade *cascade, const struct txn *txn);
+enum cc_status cascade_prepare(const struct cascade *cascade, struct txn *txn);
 void cascade_commit(struct cc *cc, struct cascade *cascade, struct txn *txn);
 void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn);
 

@@ -37,12 +37,13 @@ struct committers_conflict committers_find_conflict(const struct cc *cc, struct 
 }
 
 enum cc_status committers_await_writers(struct cc *cc, struct txn *txn) {
-    struct txn *writer = committers_find_conflict(cc, txn).writer;
-    tail_of(txn)->awaited = writer;
-    if (writer == NULL) {
+    struct committers_conflict conflict = committers_find_conflict(cc, txn);
+    tail_of(txn)->awaited = conflict.writer;
+    if (conflict.writer == NULL) {
         return CC_OK;
     }
-    tail_of(writer)->is_awaited = true;
+    tail_of(conflict.writer)->is_awaited = true;
+    txn_name_wait(txn, AWAITS_COMMIT, conflict.row);
     return CC_WAIT;
 }
 
@@ -55,7 +56,11 @@ static void enlist(struct cc *cc, struct txn *txn) {
 
 enum cc_status committers_await_turn(struct cc *cc, struct txn *txn) {
     enlist(cc, txn);
-    return list_of(cc)->first == txn ? CC_OK : CC_WAIT;
+    if (list_of(cc)->first == txn) {
+        return CC_OK;
+    }
+    txn_name_wait(txn, AWAITS_TURN, /* row */ NULL);
+    return CC_WAIT;
 }
 
 void committers_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {

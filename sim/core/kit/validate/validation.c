@@ -96,9 +96,11 @@ static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *s
         validation_count(txn, record);
         /* A record that another transaction has locked may be about to change. */
         if (is_locked_by_other != NULL && is_locked_by_other(txn, record)) {
+            txn_name_conflict(cc, txn->id, scan->table, key);
             return false;
         }
         if (outdates_scan(txn, scan, key, record->newest, by_version)) {
+            txn_name_conflict(cc, txn->id, scan->table, key);
             CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
                          .scope = SCOPE_RANGE);
             return false;

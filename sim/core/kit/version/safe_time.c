@@ -56,6 +56,7 @@ enum cc_status safe_time_await(const struct safe_time_list *prepared, struct txn
 
     tail_of(reader)->awaited = writer;
     append(&tail_of(writer)->readers, reader);
+    txn_name_wait(reader, AWAITS_SNAPSHOT, /* row */ NULL);
     return CC_WAIT;
 }
 
