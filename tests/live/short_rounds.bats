@@ -33,7 +33,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     [ "$(wc -l <out/measured/runs.csv)" -eq 13 ]
     [ ! -e out/measured/set-aside ]
     grep -q 'earlier calibration' out/calibration/set-aside/1/costs.ini
-    figure_says out/measured/overview.gp 'did not wait for the disk'
+    grep -q 'did not wait for the disk' out/measured/manifest.json # the warnings of a noisy run can fill the slide
     figure_says out/measured/overview.gp 'round trip was fitted'
 
     # The simulated response time of one client is the measured one, unless the server needs no round trip at all.
@@ -69,7 +69,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     eventually is_measuring
     [ "$(server_cpus)" -eq 1 ]
     wait "$process"
-    figure_says out/measured/overview.gp 'confined to 1 CPU.'
+    grep -qF 'confined to 1 CPU.' out/measured/manifest.json
     run ! grep -q 'changes only the simulation' said
 
     rm -r out

@@ -65,7 +65,7 @@ has() {
 
 @test "overload is noticed beside clients" {
     simulate rates.order=1000/s system.terminals=1 system.mpl=1
-    tr -s '\n ' ' ' <errors | grep 'overloaded.* 1000 transactions arrive'
+    grep 'overloaded.* 1000 transactions arrive' out/manifest.json
 }
 
 @test "own loads are swept, and replace the default sweep if no type needs it" {

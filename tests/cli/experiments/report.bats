@@ -86,7 +86,8 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
     COLUMNS=80 small >ran
     COLUMNS=80 ccsim report out --table text >stored
     grep against stored
-    [[ $(<ran) == *"$(<stored)"* ]]
+    # Only a run gives advice, which ends the footnotes.
+    [[ $(awk '/^For /, /^$/ { if (NF) next } 1' ran) == *"$(<stored)"* ]]
     small --table csv --metrics abort_rate >table.csv
     columns=algorithm,system.terminals,abort_rate,abort_rate_ci95
     diff <(cut -d, -f1-4 table.csv) <(mlr --csv cut -o -f $columns out/summary.csv)
