@@ -78,10 +78,11 @@ async function drawsPanels(page: Page): Promise<void> {
 
 async function notesOnlyOwnLines(page: Page): Promise<void> {
   await assertFinishes(page);
-  await replaceText(page, "[name=config]", briefly("workload = job_queue", "clients = 8", "cpus = 1, 2"));
+  // The label "workers" stays, although x changes from the clients to the pool.
+  await replaceText(page, "[name=config]", briefly("workload = job_queue", "job_rate = 20/s", "workers = 1, 2"));
   await assertFinishes(page);
   assert.deepEqual(await page.$$eval(".experiment-messages .note", (all) => all.map((note) => note.textContent)), []);
-  assert.match(await described(page), /by CPUs\./);
+  assert.match(await described(page), /by workers\./);
 }
 
 inBrowsers(() => {
