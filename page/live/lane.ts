@@ -85,6 +85,11 @@ export class Lane {
     return this.algorithms.find(({ name }) => name === this.choice.algorithm) as Algorithm;
   }
 
+  private get isFirstOfTitle(): boolean {
+    const { name, title } = this.algorithm;
+    return this.algorithms.find((other) => other.title === title)?.name === name;
+  }
+
   /** CSS for an element of the class `own`. */
   get style(): string {
     const { colour, colourText, colourDark } = this.algorithm;
@@ -93,11 +98,13 @@ export class Lane {
 
   /** Names each setting in which this lane differs from the other. Equal lanes get their first setting. */
   nameBeside(other: Lane): string {
-    const { name, title } = this.algorithm;
+    const { name, title, engine } = this.algorithm;
     const way = this.scene.ways?.names[this.choice.way ?? ""];
     if (name === other.algorithm.name) return way ?? title;
 
-    const algorithm = title === other.algorithm.title ? name : title;
+    // "PostgreSQL" would hide the level of postgres-ser.
+    const hidesLevel = engine && !this.isFirstOfTitle;
+    const algorithm = hidesLevel || title === other.algorithm.title ? name : title;
     return this.choice.way === other.choice.way ? algorithm : `${algorithm}, ${way}`;
   }
 
@@ -108,8 +115,7 @@ export class Lane {
     this.menu.show(choice.algorithm);
 
     const { name, title } = this.algorithm;
-    const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
-    algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;
+    algorithmPicker.words.textContent = this.isFirstOfTitle ? title : `${title} (${name})`;
     if (wayPicker && choice.way) {
       wayPicker.select.value = choice.way;
       wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";

@@ -8,7 +8,7 @@ import { percent } from "../live/finding";
 import { type Choice, CLIENTS, type Scene, SCENES, setsOf } from "../live/scenes";
 import { AS_WRITTEN, scheduleAddress, setupOf } from "../ui/address";
 import { shown, waitForText } from "./browser";
-import { ccsim, folder, inBrowsers, press, withPage } from "./student";
+import { ccsim, chooseRare, folder, inBrowsers, press, withPage } from "./student";
 
 const [hotRow, , jobQueue] = SCENES;
 const texts = (page: Page, selector: string) =>
@@ -93,6 +93,9 @@ async function namesAllDifferences(page: Page): Promise<void> {
   await finished(page);
   assert.deepEqual(await texts(page, ".curve .name"), ["Locking", "PostgreSQL"]);
   assert.doesNotMatch(await shown(page, "h1"), /PostgreSQL wins/);
+
+  await chooseRare(page, "[aria-label='Right algorithm']", "postgres-ser");
+  assert.deepEqual(await texts(page, ".curve .name"), ["Locking", "postgres-ser"]);
 }
 
 /** The tab "Experiment" starts from configs/workload_hot_row.ini. */
