@@ -95,6 +95,7 @@ async function namesAllDifferences(page: Page): Promise<void> {
   assert.doesNotMatch(await shown(page, "h1"), /PostgreSQL wins/);
 
   await chooseRare(page, "[aria-label='Right algorithm']", "postgres-ser");
+  await finished(page);
   assert.deepEqual(await texts(page, ".curve .name"), ["Locking", "postgres-ser"]);
 }
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
-import { scheduleAddress, setupOf } from "../ui/address";
-import { waitForText } from "./browser";
+import { experimentAddress, scheduleAddress, setupOf } from "../ui/address";
+import { experimentEnd, waitForText } from "./browser";
 import { inBrowsers, PHONE, PROJECTOR, withPage } from "./student";
 
 /** The words of the elements that are smaller than their content, or reach beyond their frame or the screen. */
@@ -14,7 +14,8 @@ function cutWords(page: Page, selector: string): Promise<string[]> {
       if (!element.checkVisibility()) return [];
       const box = element.getBoundingClientRect();
       const frame = (element.closest("svg, .card") ?? document.documentElement).getBoundingClientRect();
-      let isCut = box.left < frame.left - 1 || box.right > frame.right + 1 || box.bottom > frame.bottom + 1;
+      // Firefox gives the text of a chart a margin of some pixels.
+      let isCut = box.left < frame.left - 4 || box.right > frame.right + 1 || box.bottom > frame.bottom + 1;
       let words = element.textContent;
 
       if (element instanceof HTMLSelectElement) {
@@ -78,5 +79,28 @@ inBrowsers(() => {
       await waitForText(page, ".fixes", "No fix");
       await page.$eval(".fix:nth-child(2) b", (title) => title.append(", and more words that fill a further line"));
       await assertWhole(page, ".fix > *");
+    }));
+
+  const config = "workload = job_queue\nalgorithm = 2pl\nclients = 1, 2\ncpus = 1, unlimited\nreplications = 1\n";
+  void test("the menus and the chart of an experiment", () =>
+    withPage(experimentAddress(config) ?? "", async (page) => {
+      await experimentEnd(page);
+      await assertWhole(page, ".experiment-controls select, .experiment svg text");
+    }));
+
+  const endNames = `workload = hot_row
+algorithm = 2pl
+clients = 1, 2
+cpus = 1, unlimited
+replications = 1
+[figure throughput]
+x = system.terminals
+y = throughput_tps
+group = system.cpus
+`;
+  void test("the names of an experiment's curves", () =>
+    withPage(experimentAddress(endNames, "throughput") ?? "", async (page) => {
+      await experimentEnd(page);
+      await assertWhole(page, ".experiment svg text");
     }));
 });
