@@ -77,7 +77,9 @@ static void a_row_that_limits_the_load_is_named(void **state) {
         struct judged_load load = judge(cc_registry[i]->name, ONE_ROW);
         bool is_named = strcmp(load.limit.place, "row 1 of counters") == 0;
         bool misses_row = !is_named && gain_of(&load, load.algorithm, "workload.hot_rows=8") >= ROW_GAIN_MIN;
-        if (misses_row || !is_true_limit(&load)) {
+        bool locks_partitions = strcmp(load.algorithm, "hstore") == 0; /* its waits have no row */
+        bool is_wrong = locks_partitions ? is_named : misses_row;
+        if (is_wrong || !is_true_limit(&load)) {
             add_failure(&load, &wrong);
         }
         if (is_named) {

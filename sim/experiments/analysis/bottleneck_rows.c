@@ -8,7 +8,7 @@
 #include "sim/experiments/analysis/bottleneck.h"
 
 constexpr double MAJORITY = .5;
-constexpr double HOT_FROM = .1; /* of the waits for rows. So at most ten rows are hot */
+constexpr double HOT_FROM = .1; /* of the waits for rows, or of the aborts. So at most ten rows are hot */
 constexpr double ALONE_FROM =
     .75; /* convention: a row is named alone if it costs three times as much as the other hot rows */
 constexpr double ABORTS_FROM = 2. / 3; /* such a row has twice as many aborts as all other causes together */
@@ -50,7 +50,9 @@ void bottleneck_read_blames(const struct blames *blames, struct bottleneck_evide
         evidence->sql_row_share = blames_share(blames, hottest);
     }
     const struct blame_entry *aborting = blames_next_of(blames, NULL, BLAME_ABORT_ROW);
-    if (names_one_row(aborting)) {
+    const struct blame_entry *second = aborting != NULL ? blames_next_of(blames, aborting, BLAME_ABORT_ROW) : NULL;
+    bool has_rival = names_one_row(second) && blames_share(blames, second) >= HOT_FROM;
+    if (names_one_row(aborting) && !has_rival) {
         evidence->sql_abort_row = aborting->words[BLAME_CAUSE];
         evidence->sql_abort_share = blames_share(blames, aborting);
     }
@@ -130,13 +132,15 @@ static struct bottleneck_rows find_in_sample(const struct hotspots *hotspots, en
         all += (double)sketch->elsewhere;
     }
     double worst_share = hot_weight_of(sketch, worst) / all;
-    if (kind == LOSS_ABORTS) {
-        return worst_share >= ABORTS_FROM ? sampled_row(worst, worst_share) : (struct bottleneck_rows){0};
-    }
-
     double hot_share = 0;
     for (int i = 0; i < sketch->count; i++) {
         hot_share += hot_weight_of(sketch, &sketch->items[i]) / all;
+    }
+
+    /* By chance, retries pile up on one of two equal rows. So a row is named only if no other row is hot. */
+    if (kind == LOSS_ABORTS) {
+        bool is_alone = worst_share >= ABORTS_FROM && worst_share == hot_share;
+        return is_alone ? sampled_row(worst, worst_share) : (struct bottleneck_rows){0};
     }
     if (hot_share < MAJORITY) {
         return (struct bottleneck_rows){0};

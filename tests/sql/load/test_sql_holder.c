@@ -178,7 +178,21 @@ static void a_narrow_line_loses_whole_parts(void **state) {
     blames_free(&blames);
 }
 
-TEST_GROUP(sql_holder, cmocka_unit_test(the_holder_is_the_statement_that_took_the_lock),
+static void a_retry_counts_against_the_row_of_its_version_check(void **state) {
+    (void)state;
+    static const char *const algorithms[] = {"postgres", "mysql"};
+    for (size_t i = 0; i < sizeof algorithms / sizeof *algorithms; i++) {
+        struct run_result result = simulate(algorithms[i],
+                                            "BEGIN; " READ " \\gset\n" OTHER ";\n" SLEEP "\n" WRITE
+                                            " AND n = :n;\n\\if :ROW_COUNT = 0\n\\retry\n\\endif\nCOMMIT;",
+                                            WRITE, "");
+        assert_string_equal(largest(&result, BLAME_ABORT_ROW, BLAME_CAUSE), "the row id = 10 of t");
+        run_result_free(&result);
+    }
+}
+
+TEST_GROUP(sql_holder, cmocka_unit_test(a_retry_counts_against_the_row_of_its_version_check),
+           cmocka_unit_test(the_holder_is_the_statement_that_took_the_lock),
            cmocka_unit_test(a_holder_between_statements_has_a_cause),
            cmocka_unit_test(a_dense_series_changes_no_sample),
            cmocka_unit_test(a_failed_commit_names_the_statement_of_its_row),

@@ -192,18 +192,9 @@ void request_footprint(struct cc *cc, struct txn *txn) {
     request_finish(cc, txn);
 }
 
-void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue, const struct table *table,
-                       int64_t key) {
-    if (queue->last != NULL && queue->last->owner == requester_of(txn)) {
-        return;
-    }
-
-    struct request *request = add_request(cc, requester_of(txn), queue, /* exclusive */ true);
-    request->is_for_partition = true;
-    if (table != NULL) {
-        request->is_for_row = true;
-        request->table = table->index;
-        request->first = key;
+void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue) {
+    if (queue->last == NULL || queue->last->owner != requester_of(txn)) {
+        add_request(cc, requester_of(txn), queue, /* exclusive */ true)->is_for_partition = true;
     }
 }
 

@@ -69,10 +69,9 @@ bool request_join(struct cc *cc, struct txn *txn);
  * program without a footprint requests all keys of all tables. `txn` must be that of request_table.joined. */
 void request_footprint(struct cc *cc, struct txn *txn);
 
-/* Enters the queue of a partition. A repeated request has no effect. Do not mix it with request_footprint. A wait in the
- * queue counts against the row for which the partition is needed. `table` is NULL if there is no such row. */
-void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue, const struct table *table,
-                       int64_t key);
+/* Enters the queue of a partition. A repeated request has no effect. Do not mix it with request_footprint.
+ * A wait in the queue has no row, because any row of the partition would block as well. */
+void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue);
 /* Ends the transaction's requests, and starts it if all are granted. */
 void request_finish(struct cc *cc, struct txn *txn);
 
