@@ -159,7 +159,7 @@ static void an_outage_interrupts_its_curve(void **state) {
     struct csv series = {0}, means = {0};
     assert_true(csv_parse(&series,
                           "algorithm,workload,replication,time_s,response_p99_ms\n"
-                          "a,w,1,1,10\na,w,1,2,\na,w,1,3,\na,w,1,4,50\na,w,2,1,20\na,w,2,2,30\na,w,2,3,\na,w,2,4,70\n",
+                          "a,w,1,4,50\na,w,1,2,\na,w,1,3,\na,w,1,1,10\na,w,2,1,20\na,w,2,2,30\na,w,2,3,\na,w,2,4,70\n",
                           "series"));
     struct cells data = series.cells;
     run_mean_make(&data, &means);

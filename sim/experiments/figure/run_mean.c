@@ -80,6 +80,19 @@ static size_t push_means(const struct cells *data, struct text *out) {
     return shortest.last - shortest.first + 1;
 }
 
+/* A spreadsheet may have sorted the rows in another way. */
+static void sort_by_run_and_time(struct cells *point) {
+    struct csv_rank *ranks = mem_new(point->rows, sizeof *ranks);
+    for (size_t row = 1; row < point->rows; row++) {
+        ranks[row - 1] = (struct csv_rank){
+            .first = cells_value(point, row, "replication"), .second = cells_value(point, row, "time_s"), .row = row};
+    }
+    char **sorted = csv_sorted(point, ranks);
+    mem_free(point->cells);
+    point->cells = sorted;
+    mem_free(ranks);
+}
+
 void run_mean_make(struct cells *data, struct csv *means) {
     if (data->rows == 0) {
         return;
@@ -92,6 +105,7 @@ void run_mean_make(struct cells *data, struct csv *means) {
     for (size_t row = 1; row < data->rows; row++) {
         if (point_index_find(&points, (struct cells_row){data, row}) == row) {
             struct cells point = point_index_rows(&points, (struct cells_row){data, row});
+            sort_by_run_and_time(&point);
             rows += push_means(&point, &content);
             mem_free(point.cells);
         }
