@@ -21,7 +21,7 @@ static void a_sentence_counts_whole_clients(void **state) {
         {CAUSE_HOT_ROW, 2, .4, .9, "the hot row. 1 of 2 clients waits for it."},
         {CAUSE_HOT_ROWS, 4, .7, 2.6, "a few hot rows. 1 to 3 of 4 clients wait for them."},
         {CAUSE_WASTED_TIME, 1, .5, .5, "retries. 1 client works in vain or pauses."},
-        {CAUSE_CONFLICTS, 3, 1.4, 1.4, "conflicts. 1 of 3 clients retries, as only one at a time can succeed."},
+        {CAUSE_CONFLICTS, 3, 1.4, 1.4, "conflicts. 1 of 3 clients retries, but only one can win."},
         {CAUSE_LOCKS, 0, 1.2, 1.2, "lock waits. 1 transaction waits for locks."},
         {CAUSE_LOCKS, 0, 2e6, 2e6, "lock waits. 2000000 transactions wait for locks."},
     };
