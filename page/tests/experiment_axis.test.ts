@@ -26,14 +26,14 @@ async function assertOneRow(page: Page, count: number): Promise<void> {
   assert.ok(Math.max(...boxes) - Math.min(...boxes) < 2 && Math.max(...boxes) < PROJECTOR.height, boxes.join());
 }
 
-async function drawsWriteShare(page: Page): Promise<void> {
-  await choose(page, "[name=axis]", "Write share");
+async function drawsReadShare(page: Page): Promise<void> {
+  await choose(page, "[name=axis]", "Read share");
   await assertFinishes(page);
   await press(page, ".figure-buttons button:nth-of-type(3)");
   const chart = await described(page);
-  assert.match(chart, /^Chart of .*abort.* by share of writes\./);
+  assert.match(chart, /^Chart of .*abort.* by share of reads\./);
   const [, none, all] = /\(occ\): ([\d.]+)% at 0%, .*?([\d.]+)% at 100%/.exec(chart) ?? [];
-  assert.ok(Number(none) === 0 && Number(all) > 20, chart);
+  assert.ok(Number(none) > 20 && Number(all) === 0, chart);
 }
 
 async function joinsUnevenValues(page: Page): Promise<void> {
@@ -86,8 +86,8 @@ async function notesOnlyOwnLines(page: Page): Promise<void> {
 }
 
 inBrowsers(() => {
-  void test("the aborts rise with the write share", () =>
-    withPage(addressOf(briefly("workload = ycsb", "clients = 8", "rows = 50")), drawsWriteShare));
+  void test("the menu and the axis both name the read share, with which the aborts fall", () =>
+    withPage(addressOf(briefly("workload = ycsb", "clients = 8", "rows = 50")), drawsReadShare));
   void test("hot rows and think times have lines, and their graphs stand in one row", () =>
     withPage(addressOf(briefly("workload = hot_row", "clients = 8")), joinsUnevenValues));
   void test("a third setting gets panels, as in the program", () => withPage(addressOf(TYPED), drawsPanels));

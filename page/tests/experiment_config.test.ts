@@ -111,9 +111,9 @@ test("a slider moves the end of a swept range, and leaves a swept list alone", (
   assert.deepEqual([left, right], [undefined, undefined]);
 });
 
-test("a larger write share is a smaller share of reads", () => {
-  const { here, right } = track("[workload]\nname = ycsb\nread_fraction = 0.9", "Write share");
-  assert.deepEqual([here?.words, right?.words, right?.value], ["10%", "25%", "75%"]);
+test("the slider of the read share shows the share of the config", () => {
+  const { here, right } = track("[workload]\nname = ycsb\nread_fraction = 0.9", "Read share");
+  assert.deepEqual([here?.words, right?.words, right?.value], ["0.9", "95%", "95%"]);
 });
 
 test("algorithms are toggled where the config lists them, and one remains", () => {
