@@ -177,11 +177,12 @@ export function finalAbort({ marks }: Pick<Scene, "marks">, session: number): Ma
   return ending?.ends === "abort" ? ending : undefined;
 }
 
-/** The writes that the session has committed one by one since its final abort. */
-export function strayWrites(scene: Pick<Scene, "marks">, session: number): Mark[] {
-  const abort = finalAbort(scene, session);
-  const later = abort ? scene.marks.slice(scene.marks.indexOf(abort)) : [];
-  return later.filter((mark) => mark.session === session && mark.autocommit === "write");
+/** For each write that the session has committed by itself after an abort, that abort. */
+export function abortsBeforeStrays({ marks }: Pick<Scene, "marks">, session: number): Mark[] {
+  return marks.flatMap((mark, index) => {
+    if (mark.session !== session || mark.autocommit !== "write") return [];
+    return finalAbort({ marks: marks.slice(0, index) }, session) ?? [];
+  });
 }
 
 export function canRun(script: Script, scene: Pick<Scene, "marks">, order: number[], session: number): boolean {

@@ -1,6 +1,6 @@
 // schedule_sentence.ts - what the bar below the stage says about a scene.
 import { freshConflicts } from "./picture_graph";
-import { finalAbort, findCycle, listed, nameOf, strayWrites, type Scene, type Script } from "./scene";
+import { findCycle, listed, nameOf, abortsBeforeStrays, type Scene, type Script } from "./scene";
 import { victimOf } from "./scene_deadlock";
 
 export interface Saying {
@@ -76,10 +76,11 @@ function sheetVerdict(script: Script, { abortedReads: [read], marks, fresh, seri
 /** Tells of each victim that has gone on without its transaction. It is "" if there is none. */
 function strayWords(script: Script, scene: Scene): string {
   const sentences = script.sessions.flatMap(({ name }, session) => {
-    const { length } = strayWrites(scene, session);
+    const aborts = abortsBeforeStrays(scene, session);
+    const { length } = aborts;
     if (length === 0) return [];
 
-    const isVictim = scene.deadlocks.some((deadlock) => victimOf(scene, deadlock) === finalAbort(scene, session));
+    const isVictim = scene.deadlocks.some((deadlock) => victimOf(scene, deadlock) === aborts[0]);
     const writes =
       length > 1 ? `${length} later statements committed by themselves` : "a later statement committed by itself";
     return `${name} was rolled back${isVictim ? " in a deadlock" : ""}. No transaction was open then, so ${writes}.`;

@@ -98,9 +98,9 @@ export class ScheduleTab implements View {
     this.stop();
     this.drafts.choose(own ?? given);
     this.view = this.start();
-    if (wasEditing) this.view.editor.element.hidden = false;
-    // The arrow keys must be able to pass over the further own texts.
-    if (value === OWN_SQL || value === "own 0") this.view.editor.openForPasting();
+    if (wasEditing || own) this.view.editor.element.hidden = false;
+    // An own text is never selected, because the next paste would replace it.
+    if (value === OWN_SQL) this.view.editor.openForPasting();
   }
 
   private start(): ScheduleView {
@@ -142,16 +142,16 @@ export class ScheduleTab implements View {
 
   private showMenu(): void {
     const { chooser, handout } = this;
-    const { own, number, shown } = this.drafts;
+    const { own, entry, shown } = this.drafts;
     fill(
       chooser,
       el("option", { value: "", hidden: true }, "Examples"),
-      own.length === 0 && el("option", { value: OWN_SQL }, "Your own SQL"),
       ...own.map(ownOption),
+      el("option", { value: OWN_SQL }, own.length === 0 ? "Your own SQL" : "New SQL"),
       handout && el("option", { value: handout.text }, "The handout"),
       ...this.examples,
     );
-    chooser.value = number < 0 ? shown.text : `own ${number}`;
+    chooser.value = entry < 0 ? shown.text : `own ${entry}`;
     if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
   }
 }

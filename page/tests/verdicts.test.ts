@@ -208,6 +208,7 @@ inBrowsers(() => {
   for (const [name, address, ending] of [
     ["MySQL", playedTransfers("mysql"), stray],
     ["MySQL with a broken rule", playedTransfers("mysql", TRANSFERS + rule), stray],
+    ["MySQL with a last ROLLBACK", playedTransfers("mysql", TRANSFERS.replace("T2: COMMIT", "T2: ROLLBACK")), stray],
     ["SQL Server", playedTransfers("sqlserver"), stray],
     [
       "SQL Server without a later write",

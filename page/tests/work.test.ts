@@ -90,6 +90,21 @@ async function keepsOwnSqlBesideTiles(page: Page): Promise<void> {
   await assertOwnSql(page, "after the tile of a lesson");
 }
 
+async function keepsOwnLevel(page: Page): Promise<void> {
+  await pasteOwnSql(page);
+  const address = await page.evaluate(() => location.hash);
+  await openTab(page, "orders", ".orders[data-cures=done]");
+  await press(page, ".band:last-child .tile");
+  await page.waitForSelector(".scheduler");
+  assert.notEqual(await page.evaluate(() => location.hash), address);
+  await assertOwnSql(page, "after a tile at another level");
+  assert.equal(await page.evaluate(() => location.hash), address);
+
+  await choose(page, "#examples", "New SQL");
+  await replaceText(page, "#editor", `${PASTED}-- second\n`);
+  await assertOwnSql(page, "after a second paste");
+}
+
 async function showsLatestText(page: Page): Promise<void> {
   await pasteOwnSql(page);
   await openTab(page, "lessons", ".lessons");
@@ -254,6 +269,8 @@ inBrowsers(() => {
     withPage("#schedule", keepsOwnSqlBesideExamples));
   void test("the own SQL stays beside the tile of a cure, an example or a lesson", () =>
     withPage("#schedule", keepsOwnSqlBesideTiles));
+  void test("the own SQL keeps its level beside a tile, and its text beside a new one", () =>
+    withPage("#schedule", keepsOwnLevel));
   void test("a step back shows the latest state of an own text", () => withPage("#schedule", showsLatestText));
   void test("pasted SQL begins without clicks, and a small edit replays them", () =>
     withPage("#schedule", pastesWithoutClicks));

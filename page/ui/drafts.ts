@@ -9,6 +9,8 @@ import type { Texts } from "./work";
 export class Drafts<Setup extends { text: string }> {
   /** The tab's view edits it in place. */
   shown: Setup;
+  /** The place of the own text that the shown setup repeats, or -1. "All orders" links to it with other settings. */
+  private repeated = -1;
 
   /** `usual` is shown until the student chooses another text. */
   constructor(
@@ -27,18 +29,18 @@ export class Drafts<Setup extends { text: string }> {
     return this.own.indexOf(this.shown);
   }
 
+  /** The place of the own text that is shown, perhaps with other settings, or -1. */
+  get entry(): number {
+    return this.number >= 0 ? this.number : this.repeated;
+  }
+
   /** Shows the text of the current entry. An entry that has shown an own text shows its latest state, because the
    * address can be older. */
   open(linked?: Setup): void {
     const { draft } = visit();
     // In a new entry, the tab's bare address returns to the latest text. In an old entry, it names the usual text.
     const unnamed = draft === undefined ? this.shown : { ...this.usual };
-    const setup = this.own[draft ?? -1] ?? linked ?? unnamed;
-
-    // "All orders" links to the student's own text with other clicks.
-    const same = this.own.findIndex(({ text }) => text === setup.text);
-    if (same >= 0 && !this.own.includes(setup)) this.texts.own[same] = setup;
-    this.show(setup);
+    this.show(this.own[draft ?? -1] ?? linked ?? unnamed);
   }
 
   /** The Back button returns to the text before, even if no menu lists it. */
@@ -50,7 +52,8 @@ export class Drafts<Setup extends { text: string }> {
   /** Call it at each edit of the shown text. */
   adopt(): void {
     if (this.number >= 0) return;
-    this.texts.own.push(this.shown);
+    if (this.repeated >= 0) this.texts.own[this.repeated] = this.shown;
+    else this.texts.own.push(this.shown);
     keep({ draft: this.number });
   }
 
@@ -62,5 +65,6 @@ export class Drafts<Setup extends { text: string }> {
   private show(setup: Setup): void {
     this.shown = setup;
     this.texts.shown = setup;
+    this.repeated = this.own.findIndex(({ text }) => text === setup.text);
   }
 }
