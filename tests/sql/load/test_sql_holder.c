@@ -189,6 +189,11 @@ static void a_retry_counts_against_the_row_of_its_version_check(void **state) {
         assert_string_equal(largest(&result, BLAME_ABORT_ROW, BLAME_CAUSE), "the row id = 10 of t");
         run_result_free(&result);
     }
+
+    struct run_result result =
+        simulate("postgres", "BEGIN; " READ " \\gset\n\\if :n < 9\n" SLEEP "\n\\retry\n\\endif\nCOMMIT;", WRITE, "");
+    assert_string_equal(largest(&result, BLAME_ABORT_ROW, BLAME_CAUSE), BLAME_NO_ROW);
+    run_result_free(&result);
 }
 
 TEST_GROUP(sql_holder, cmocka_unit_test(a_retry_counts_against_the_row_of_its_version_check),

@@ -1,8 +1,8 @@
 /* abort_row.h - counts each abort against the row of its conflict, for the hotspots and for waits.csv. Private to exec.
  *
  * The algorithm names that row with txn_explain or txn_name_conflict. If it names none, the abort counts against the row
- * that the transaction was waiting or asking for. A retry by the program counts against the row that it has visited last,
- * such as the row whose version column it has tested. An abort can also have no row. */
+ * that the transaction was waiting or asking for. A retry by the program counts against the row that its last write has missed,
+ * as in the check of a version column. An abort can also have no row. */
 #ifndef CCSIM_CORE_EXEC_MEASURE_ABORT_ROW_H
 #define CCSIM_CORE_EXEC_MEASURE_ABORT_ROW_H
 
