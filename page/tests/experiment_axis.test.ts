@@ -31,7 +31,7 @@ async function drawsReadShare(page: Page): Promise<void> {
   await assertFinishes(page);
   await press(page, ".figure-buttons button:nth-of-type(3)");
   const chart = await described(page);
-  assert.match(chart, /^Chart of .*abort.* by share of reads\./);
+  assert.match(chart, /^Chart of .*abort.* by read fraction \(share of reads\)\./);
   const [, none, all] = /\(occ\): ([\d.]+)% at 0%, .*?([\d.]+)% at 100%/.exec(chart) ?? [];
   assert.ok(Number(none) > 20 && Number(all) === 0, chart);
 }
