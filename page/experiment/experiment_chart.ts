@@ -260,14 +260,13 @@ function denseCurves(figure: Figure, results: Results): Curves {
 const reasonsOf = ({ summaries }: Results) =>
   [...new Set(summaries.map(({ starvation }) => starvation))].filter(Boolean);
 
-function starvedNotes({ curves, x: axis, setting }: Curves): string[] {
-  const panel = setting === undefined ? "" : `${isolated(setting)}, `;
+function starvedNotes({ curves, x: axis }: Curves): string[] {
   const notes = [];
   for (const { name, samples } of curves) {
     const starved = samples.filter(({ starvation }) => starvation);
     for (const [reason, points] of groupBy(starved, ({ starvation }) => starvation ?? "")) {
       const positions = points.map(({ x }) => positionWords(axis, x)).join(", ");
-      notes.push(`× ${isolated(name)}, ${panel}${isolated(axis.label)} = ${positions}: ${reason}.`);
+      notes.push(`× ${isolated(name)}, ${isolated(axis.label)} = ${positions}: ${reason}.`);
     }
   }
 
@@ -293,8 +292,9 @@ function curvesChart(figure: Figure, results: Results, setting?: string): Chart 
   }
   if (omitted > 0) notes.push(`Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`);
 
-  const reasons = reasonsOf(results).map((reason) => `* Here ${reason}.`);
-  const starved = plot.dense ? reasons : starvedNotes(plot);
+  // The panels of a setting share their notes, so each reason appears once.
+  const reasons = reasonsOf(results).map((reason) => `${plot.dense ? "*" : "×"} Here ${reason}.`);
+  const starved = plot.dense || setting !== undefined ? reasons : starvedNotes(plot);
   notes.push(...starved);
   if (samples.some(({ y, starvation }) => starvation && !Number.isFinite(y))) {
     notes.push("A cross at the top edge has no value.");

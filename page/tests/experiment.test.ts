@@ -41,7 +41,7 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   await assertFinishes(page);
   assert.equal(await shown(page, "h1"), "On a hot row, optimistic collapses and locking holds");
   assert.equal((await curves(page)).length, 4 * 4);
-  assert.ok((await heightOf(page, ".axes")) > 250);
+  assert.ok((await heightOf(page, ".axes")) > 230); // the legend takes two lines
   assert.equal(await shown(page, "#limits"), "");
   const [first, axes] = [await curves(page), await drawn(page, ".axes")];
   await page.focus('input[name="system.cpus"]');
