@@ -251,7 +251,7 @@ static void limits_are_named(void **state) {
         plan(HOT_ROW, SHORT "--slo 'response_mean_ms < 100' --set algorithm=occ --set system.arrival_rate=20/s");
     const json_t *found = answer(object, 0);
     assert_string_equal(worst(found, "kind"), "aborts");
-    assert_contains(worst(found, "name"), "occ (validation)");
+    assert_contains(worst(found, "name"), "row 1 of counters (validation)");
     assert_near(real(found, "headroom"), real(found, "value") / 20 - 1, 1e-6);
     json_decref(object);
     object = plan(HOT_ROW, SHORT "--slo 'response_mean_ms < 100' --set system.mpl=1 --set workload.hot_rows=0");

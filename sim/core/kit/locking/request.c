@@ -192,7 +192,7 @@ void request_footprint(struct cc *cc, struct txn *txn) {
     request_finish(cc, txn);
 }
 
-void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue) {
+void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue) {
     if (queue->last == NULL || queue->last->owner != requester_of(txn)) {
         add_request(cc, requester_of(txn), queue, /* exclusive */ true)->is_for_partition = true;
     }

@@ -4,7 +4,7 @@
  * queues. It starts when no earlier transaction has a conflicting request, and then never waits again.
  *
  *   NEW -> JOINED                  request_join
- *   JOINED -> BLOCKED or STARTED   request_footprint, or request_partition and request_finish
+ *   JOINED -> BLOCKED or STARTED   request_footprint, or request_exclusive and request_finish
  *   BLOCKED -> STARTED             request_leave of an earlier transaction, or request_run
  *
  * A row has a queue of requests. A range has none: it covers all its keys, present or absent, and its transaction is
@@ -71,7 +71,7 @@ void request_footprint(struct cc *cc, struct txn *txn);
 
 /* Enters the queue of a partition. A repeated request has no effect. Do not mix it with request_footprint.
  * A wait in the queue has no row, because any row of the partition would block as well. */
-void request_partition(struct cc *cc, struct txn *txn, struct request_queue *queue);
+void request_exclusive(struct cc *cc, struct txn *txn, struct request_queue *queue);
 /* Ends the transaction's requests, and starts it if all are granted. */
 void request_finish(struct cc *cc, struct txn *txn);
 
