@@ -55,6 +55,10 @@ static void jobs_that_cannot_be_counted_are_refused(void **state) {
     struct probe probe = {.outcome.has_unsure_jobs = true};
     struct plan plan = {.request = &request, .probes = {.items = &probe, .count = 1}};
     assert_int_equal(plan_idle_check_probes(&plan), EXIT_CODE_USAGE);
+
+    struct probe probes[] = {probe, {.outcome.has_figures_of_jobs = true}};
+    plan.probes = (struct probes){.items = probes, .count = 2};
+    assert_int_equal(plan_idle_check_probes(&plan), EXIT_CODE_DONE);
 }
 
 TEST_GROUP(plan_idle, cmocka_unit_test(only_a_type_that_never_works_is_refused),

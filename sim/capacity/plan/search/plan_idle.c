@@ -28,6 +28,16 @@ static bool works_elsewhere(const struct outcomes *runs, const struct probe_outc
     return false;
 }
 
+/* A run far above the capacity can reach its limit on work before the workers poll. */
+static bool counts_jobs_elsewhere(const struct outcomes *runs) {
+    for (size_t i = 0; i < runs->count; i++) {
+        if (runs->items[i]->has_figures_of_jobs) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the reason for a refusal, or NULL. */
 static const char *find_reason(const struct outcomes *runs) {
     for (size_t i = 0; i < runs->count; i++) {
@@ -35,7 +45,7 @@ static const char *find_reason(const struct outcomes *runs) {
         if (run->idle_types != 0 && !works_elsewhere(runs, run)) {
             return run->shortfall;
         }
-        if (run->has_unsure_jobs) {
+        if (run->has_unsure_jobs && !counts_jobs_elsewhere(runs)) {
             return "the runs lack a figure of the jobs that an objective needs. `ccsim run` with that objective says why";
         }
     }
