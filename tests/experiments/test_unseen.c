@@ -193,11 +193,12 @@ static void a_rare_pause_also_hides_a_loss_and_a_low_throughput(void **state) {
     loaded_point_close(&plain);
 }
 
-#define QUEUE(delay)                                                                         \
-    "CREATE TABLE job (id serial PRIMARY KEY, due timestamp);\nCREATE INDEX ON job (due);\n" \
-    "-- queue job: due <= now()\n"                                                           \
-    "-- transaction post\nINSERT INTO job (due) VALUES (now() + interval '" delay "');\n"    \
-    "-- transaction work\nUPDATE u SET n = n + 1 WHERE id = 1;\n"                            \
+#define QUEUE(delay) SEEDED_QUEUE("", delay)
+#define SEEDED_QUEUE(seed, delay)                                                                 \
+    "CREATE TABLE job (id serial PRIMARY KEY, due timestamp);\nCREATE INDEX ON job (due);\n" seed \
+    "-- queue job: due <= now()\n"                                                                \
+    "-- transaction post\nINSERT INTO job (due) VALUES (now() + interval '" delay "');\n"         \
+    "-- transaction work\nUPDATE u SET n = n + 1 WHERE id = 1;\n"                                 \
     "DELETE FROM job WHERE id = (SELECT id FROM job WHERE due <= now() ORDER BY due LIMIT 1);\n\\sleep 20 ms\n"
 
 static void workers_must_have_taken_a_job(void **state) {
@@ -209,9 +210,40 @@ static void workers_must_have_taken_a_job(void **state) {
     check_load(demand, QUEUE("1 day") "-- idle work\n", NULL);
 }
 
+#define JOB_AT_ONCE "-- transaction urgent\nINSERT INTO job (due) VALUES (now());\n"
+#define DUE_EACH_TENTH_OF_A_SECOND \
+    "INSERT INTO job (due) SELECT now() + g * interval '100 milliseconds' FROM generate_series(1, 600) g;\n"
+
+static void delayed_jobs_must_have_become_due(void **state) {
+    (void)state;
+    const char *demand = "[rates]\npost = 10/s\nurgent = 10/s\n[clients]\nwork = 1";
+    check_load(demand, QUEUE("1 minute") JOB_AT_ONCE, "many jobs of work are due only after the runs");
+    check_load(demand, QUEUE("4 seconds") JOB_AT_ONCE, NULL);
+    check_load(demand, QUEUE("10 years") JOB_AT_ONCE, NULL);
+    check_load(demand, SEEDED_QUEUE(DUE_EACH_TENTH_OF_A_SECOND, "1 minute") JOB_AT_ONCE, NULL);
+}
+
+static double automatic_warmup_s(const char *sql) {
+    SCOPED_TEXT(config);
+    text_add(&config,
+             "[experiment]\nalgorithm = postgres\n[rates]\npost = 100/s\nurgent = 100/s\n[clients]\nwork = 8\n");
+    text_add(&config, "[workload]\nname = sql\n[sql]\n%s%s", TABLES, sql);
+    struct run_result result = loaded_point_run(config.bytes);
+    double warmup_s = result.warmup_seconds;
+    run_result_free(&result);
+    return warmup_s;
+}
+
+static void an_automatic_length_outlasts_the_delay_of_jobs(void **state) {
+    (void)state;
+    assert_true(automatic_warmup_s(QUEUE("20 seconds") JOB_AT_ONCE) >= 20);
+    assert_true(automatic_warmup_s(QUEUE("20 seconds") JOB_AT_ONCE "-- idle work\n") < 20);
+}
+
 TEST_GROUP(unseen, cmocka_unit_test(a_miss_stays_and_a_pass_becomes_undecided),
            cmocka_unit_test(a_skipped_object_of_one_version_is_named),
            cmocka_unit_test(a_change_of_one_version_is_named),
            cmocka_unit_test(a_long_pause_behind_a_draw_must_have_run),
            cmocka_unit_test(a_rare_pause_also_hides_a_loss_and_a_low_throughput),
-           cmocka_unit_test(workers_must_have_taken_a_job))
+           cmocka_unit_test(workers_must_have_taken_a_job), cmocka_unit_test(delayed_jobs_must_have_become_due),
+           cmocka_unit_test(an_automatic_length_outlasts_the_delay_of_jobs))

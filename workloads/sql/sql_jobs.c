@@ -8,12 +8,17 @@
 #include "sim/sql/session/sql_audit.h"
 #include "sim/sql/session/sql_sieve.h"
 #include "sim/sql/session/sql_stage.h"
+#include "workloads/sql/sql_queue.h"
 
 constexpr int64_t PRECISION = 256;   /* the search for an instant errs by at most one in this many parts of the wait, */
 constexpr int64_t INSTANT_NS = 2000; /* or by a tick of the clock to each side */
 constexpr uint64_t WORK_MIN = 1000000; /* the counts around the commits may take this much work, */
 constexpr uint64_t WORK_FACTOR = 16;   /* and this many times that of the clients */
 constexpr uint64_t SCAN_DIVISOR = 16;  /* a count that may save a scan gets this share of the scan's work */
+
+constexpr int64_t DELAY_DIVISOR = 4; /* a delay is long if it exceeds this part of the run so far */
+constexpr int64_t DELAY_MAX_NS = 400 * 86400 * INT64_C(1000000000); /* a row that is due later is no job */
+constexpr double DELAYED_SHARE = 0.03; /* of the taken jobs. Less further load hides in the noise of a run */
 
 struct job_stamp {
     int64_t since_ns;  /* the time up to which the stamp is complete */
@@ -35,6 +40,8 @@ struct followed_queue {
     /* In this window. */
     double taken, waiting_ns;
     double new_rows, direct_rows; /* the latter are not inserted by a worker of the source */
+    double delayed_at_start;      /* see count_delayed */
+    double seeded_due;            /* the rows of the set-up that the clock has made due */
     struct histogram waits;       /* of the jobs whose stamps are gone */
 };
 
@@ -126,15 +133,6 @@ void sql_jobs_free(struct sql_jobs *jobs) {
     vector_free(&jobs->clients);
     sql_arena_free(&jobs->arena);
     mem_free(jobs);
-}
-
-void sql_jobs_start(struct sql_jobs *jobs) {
-    jobs->start_ns = sql_server_now_ns(jobs->server);
-    for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
-        queue->has_earlier_jobs |= queue->taken > 0;
-        queue->taken = queue->waiting_ns = queue->new_rows = queue->direct_rows = 0;
-        histogram_clear(&queue->waits);
-    }
 }
 
 /* ---- One row ---- */
@@ -240,9 +238,18 @@ static struct job_stamp *add_stamp(struct followed_queue *queue, int64_t key, st
 
 static void before_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key) {
     struct committed_row row = read_row(queue, key);
-    if (row.exists) {
-        struct job_stamp *stamp = find_stamp(queue, key);
-        catch_up(jobs, queue, row, stamp != NULL ? stamp : add_stamp(queue, key, first_stamp(jobs, queue, row)));
+    if (!row.exists) {
+        return;
+    }
+
+    struct job_stamp *stamp = find_stamp(queue, key);
+    if (stamp == NULL) {
+        stamp = add_stamp(queue, key, first_stamp(jobs, queue, row));
+    }
+    bool has_waited = stamp->waits;
+    catch_up(jobs, queue, row, stamp);
+    if (!stamp->is_inserted && !has_waited && stamp->waits) {
+        queue->seeded_due++;
     }
 }
 
@@ -348,6 +355,48 @@ void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *clien
     }
 }
 
+/* ---- A window ---- */
+
+/* Counts the inserted rows that become jobs only after a long delay. A clean-up need not ever get its rows. */
+static double count_delayed(const struct sql_jobs *jobs, const struct followed_queue *queue) {
+    uint64_t busy_workers = queue->line->job->workers & ~sql_queue_idle_types(jobs->server->script);
+    if (!queue->sieve.reads_clock || busy_workers == 0) {
+        return 0;
+    }
+
+    int64_t now_ns = sql_server_now_ns(jobs->server);
+    int64_t soon_ns = now_ns + (now_ns - jobs->origin_ns) / DELAY_DIVISOR;
+    double count = 0;
+    for (struct key_node *node = key_order_from(queue->stamps, INT64_MIN); node != NULL; node = node->links.next) {
+        const struct job_stamp *stamp = key_node_record(node);
+        struct committed_row row = read_row(queue, node->key);
+        if (stamp->is_inserted && waits_at(queue, row, soon_ns + DELAY_MAX_NS) && !waits_at(queue, row, soon_ns)) {
+            count++;
+        }
+    }
+    return count;
+}
+
+void sql_jobs_start(struct sql_jobs *jobs) {
+    jobs->start_ns = sql_server_now_ns(jobs->server);
+    for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
+        queue->has_earlier_jobs |= queue->taken > 0;
+        queue->taken = queue->waiting_ns = queue->new_rows = queue->direct_rows = queue->seeded_due = 0;
+        queue->delayed_at_start = count_delayed(jobs, queue);
+        histogram_clear(&queue->waits);
+    }
+}
+
+/* A lease delays its row too, but only until the job is done, so such rows do not pile up. */
+bool sql_jobs_defers_load(const struct sql_jobs *jobs, size_t number) {
+    const struct followed_queue *queue = &jobs->queues[number];
+    double delayed = count_delayed(jobs, queue);
+    double due = queue->delayed_at_start + queue->seeded_due;
+    double rise = delayed - due;
+    bool exceeds_chance = rise * rise > 4 * (delayed + due); /* two standard deviations of the counts */
+    return rise > DELAYED_SHARE * fmax(queue->taken, 0) && exceeds_chance;
+}
+
 /* ---- The end of the run ---- */
 
 /* A job that no worker ever takes must show too. So each job that still waits goes into `open`, with its age. */
@@ -395,5 +444,6 @@ struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number) {
                               .waiting_s = queue->waiting_ns / 1e9,
                               .wait_p99_s = p99_ns >= 0 ? (double)p99_ns / 1e9 : (double)NAN,
                               .direct_share = queue->direct_rows / fmax(queue->new_rows, 1),
-                              .has_earlier_jobs = queue->has_earlier_jobs};
+                              .has_earlier_jobs = queue->has_earlier_jobs,
+                              .defers_load = sql_jobs_defers_load(jobs, number)};
 }

@@ -26,7 +26,8 @@ void sql_jobs_start(struct sql_jobs *jobs);
 void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client, size_t type);
 void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client, const struct step *step);
 void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done);
-/* As workload_watch.counts_jobs. */
+/* As workload_watch.defers_load and counts_jobs. */
+bool sql_jobs_defers_load(const struct sql_jobs *jobs, size_t number);
 struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number);
 
 #endif

@@ -52,6 +52,9 @@ struct sightings sightings_of(const struct run_spec *spec, const struct run_resu
         } else if (queue->is_known || queue->is_watched) {
             sightings.idle_queues |= 1u << i;
         }
+        if (!queue->count.defers_load) {
+            sightings.loaded_queues |= 1u << i;
+        }
     }
     return sightings;
 }
@@ -61,6 +64,7 @@ void sightings_add(struct sightings *sum, struct sightings run) {
     sum->seen_pauses |= run.seen_pauses;
     sum->idle_queues |= run.idle_queues;
     sum->served_queues |= run.served_queues;
+    sum->loaded_queues |= run.loaded_queues;
 }
 
 double sightings_short_ms(const struct objective *objective) {
@@ -106,7 +110,7 @@ struct unseen sightings_find_long_pause(const struct run_spec *spec, double long
 }
 
 struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs) {
-    if (sightings.idle_queues == 0 || sweep_sql_facts(spec).workers == NULL) {
+    if ((sightings.idle_queues | sightings.served_queues) == 0 || sweep_sql_facts(spec).workers == NULL) {
         return (struct unseen){0};
     }
 
@@ -117,9 +121,16 @@ struct unseen sightings_find_idle_workers(struct sightings sightings, const stru
             (worker.queues & sightings.idle_queues) != 0 && (worker.queues & sightings.served_queues) == 0;
         bool has_clients = types->load(spec->workload_options, type).clients > 0;
         bool is_judged = has_clients || is_about_jobs;
-        if (has_no_job && is_judged && !worker.may_idle) {
-            return unseen_of(UNSEEN_JOBS, "the workers of %s never took a job",
-                             types->name(spec->workload_options, type));
+        if (!is_judged || worker.may_idle) {
+            continue;
+        }
+
+        const char *name = types->name(spec->workload_options, type);
+        if (has_no_job) {
+            return unseen_of(UNSEEN_JOBS, "the workers of %s never took a job", name);
+        }
+        if ((worker.queues & ~sightings.loaded_queues) != 0) {
+            return unseen_of(UNSEEN_JOBS, "many jobs of %s are due only after the runs", name);
         }
     }
     return (struct unseen){0};
