@@ -319,6 +319,7 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
                                 .required = CELLS_FIRST_AXIS + manifest->axes.count + 1,
                                 .type_of = type_of,
                                 .context = manifest,
+                                .may_be_empty = strcmp(name, "compare") == 0, /* the baseline may have run alone */
                                 .rows_max = kind->has_many_rows ? 0 : source->points_max,
                                 .restore = manifest->restore};
     enum exit_code end = csv_read(csv, text_string(&path), &layout);

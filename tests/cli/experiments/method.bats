@@ -179,6 +179,9 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
         then put '$half = 4.302653 * $d_stddev / 3 ** 0.5' then cut -o -f d_mean,half wide.csv >expected
     cells out/compare.csv throughput_tps_difference,throughput_tps_difference_ci95 | paste - expected |
         awk '{ d = $1 - $3; e = $2 - $4; if (d * d + e * e > 1e-6) exit 1 } END { exit NR != 2 }'
+    # The baseline may run alone.
+    "$ccsim" run small.ini -o base --set experiment.compare=2pl -a 2pl
+    "$ccsim" report base
     # --only may leave nothing to compare with.
     small -o alone --set experiment.compare=2pl --only algorithm=occ
     [ ! -e alone/compare.csv ]
