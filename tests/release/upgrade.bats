@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# The steps that CHANGELOG.md gives for configs and experiments keep a user's numbers. Each input is written for 1.4.0,
-# which gave the recorded digits without the step.
+# A user can keep the numbers of an old config or experiment. Each input is written for 1.4.0, which gave the recorded
+# digits without the added settings.
 
 setup() {
     ccsim=$(realpath "${CCSIM_BUILD_DIR:-$BATS_TEST_DIRNAME/../../build}/ccsim")
