@@ -26,7 +26,11 @@ export function outcomeOf({ kinds }: { kinds: readonly Outcome[] }): Outcome {
 }
 
 export const isSafe = (outcome: Outcome) => outcome === "safe" || outcome === "retry";
-export const capital = (words: string) => words.charAt(0).toUpperCase() + words.slice(1);
+/** The program's name has no capital, even at the start of a sentence. */
+export function capital(words: string): string {
+  if (words.startsWith("ccsim")) return words;
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
 
 /** A search stops counting at 2^63, and JavaScript is exact only below 2^53. */
 export function count(orders: number): string {

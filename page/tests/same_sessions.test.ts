@@ -128,6 +128,16 @@ void test("a deadlock is counted, and its victim's steps are undone", () => {
   }
 });
 
+void test("several refusals name each line once, and the first is underlined", () => {
+  const refusalOf = (...steps: string[]) =>
+    gameOf(["CREATE TABLE t (id int PRIMARY KEY, n int);", ...steps].join("\n")).mistakes[0];
+
+  const typos = refusalOf("A: SELECT nn FROM t;", "B: SELECT mm FROM t;");
+  assert.equal(typos?.line, 2);
+  assert.match(typos.sentence, /^there is no column nn; did you mean n\?\nLine 3: /);
+  assert.equal(refusalOf("A: SELECT foo(1);", "B: SELECT row_number() OVER () FROM t;")?.line, 2);
+});
+
 void test("a mistake in SQL has the program's line and sentence, also in a statement that has not run", async () => {
   const text = read("configs/sql/last_seat.sql").replace("(7, 'Bob')", "('größe', colour)");
   const [mistake] = gameOf(text).mistakes;

@@ -309,19 +309,38 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
     }
 }
 
-static void read_refused(const void *text, enum sql_dialect dialect, struct sql_script *script,
+struct page_refusals {
+    const char *text;
+    struct sql_place *first, *latest; /* of the mistakes that are listed so far. Line 0: there is none */
+};
+
+static void read_refused(const void *input, enum sql_dialect dialect, struct sql_script *script,
                          struct sql_mistake *mistake) {
-    (void)sql_script_read(script, text, strlen(text), dialect, mistake);
+    const struct page_refusals *refused = input;
+    (void)sql_script_read(script, refused->text, strlen(refused->text), dialect, mistake);
 }
 
-static void add_refused(const void *text, const struct sql_mistake *mistake, struct text *out) {
-    (void)text;
-    text_add(out, "Line %u: %s.", (unsigned)mistake->place.line, text_string(&mistake->message));
+/* The page itself writes the number of the first line. */
+static void add_refused(const void *input, const struct sql_mistake *mistake, struct text *out) {
+    const struct page_refusals *refused = input;
+    if (refused->first->line == 0) {
+        *refused->first = mistake->place;
+    } else if (mistake->place.line != refused->latest->line) {
+        text_add(out, "Line %u: ", (unsigned)mistake->place.line);
+    }
+    *refused->latest = mistake->place;
+
+    text_add(out, "%s", text_string(&mistake->message));
+    if (out->length > 0 && strchr(".?", out->bytes[out->length - 1]) == NULL) {
+        text_add(out, ".");
+    }
 }
 
-/* The page underlines one mistake. If the model refuses several statements, the message lists them all. */
+/* If the model refuses several statements, the message lists them all, and the page underlines the first. */
 static void list_refusals(struct sql_mistake *mistake, const struct page_choice *choice, const char *text) {
-    struct sql_refused_file file = {.input = text,
+    struct sql_place first = {0}, latest = {0};
+    struct page_refusals refused = {text, &first, &latest};
+    struct sql_refused_file file = {.input = &refused,
                                     .read = read_refused,
                                     .add = add_refused,
                                     .algorithm = choice->algorithm,
@@ -330,6 +349,7 @@ static void list_refusals(struct sql_mistake *mistake, const struct page_choice 
     SCOPED_TEXT(last);
     sql_refusals_add(&file, mistake, &lines, &last);
     if (lines.length > 0) {
+        mistake->place = first;
         text_clear(&mistake->message);
         text_add(&mistake->message, "%s%s", lines.bytes, last.bytes);
     }
