@@ -4,11 +4,14 @@
 #include <string.h>
 
 #include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/analysis/point_rows.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/load_change.h"
 
 constexpr size_t TITLE_STATEMENT_BYTES = 48;
-constexpr double SAME_SHARE = 0.9; /* points whose stalls differ less get one number */
+constexpr double SAME_SHARE = 0.9;  /* points whose stalls differ less get one number */
+constexpr double WHOLE_SHARE = 0.7; /* of the waiting in a total outage. The rest allows for chance */
 
 bool one_off_is_in(const struct analysis *analysis) {
     const struct cells *waits = &analysis->waits.cells;
@@ -21,17 +24,92 @@ bool one_off_is_in(const struct analysis *analysis) {
     return false;
 }
 
-double one_off_seconds(const struct blames *blames, double runs) {
-    const struct blame_entry *entry = blames_next_of(blames, NULL, BLAME_STALL);
-    double sum_ns = entry != NULL ? 0 : (double)NAN;
-    for (; entry != NULL; entry = blames_next_of(blames, entry, BLAME_STALL)) {
-        sum_ns += entry->wait_ns;
+/* The sums of all entries of this kind. */
+static struct blame_entry sum_of(const struct blames *blames, enum blame_kind kind) {
+    struct blame_entry sum = {0};
+    for (const struct blame_entry *entry = blames_next_of(blames, NULL, kind); entry != NULL;
+         entry = blames_next_of(blames, entry, kind)) {
+        sum.count += entry->count;
+        sum.wait_ns += entry->wait_ns;
     }
-    return sum_ns / 1e9 / runs;
+    return sum;
+}
+
+double one_off_seconds(const struct blames *blames, double runs) {
+    if (blames_next_of(blames, NULL, BLAME_STALL) == NULL) {
+        return (double)NAN;
+    }
+    return sum_of(blames, BLAME_STALL).wait_ns / 1e9 / runs;
 }
 
 static bool has_same_algorithm(const struct cells *rows, size_t a, size_t b) {
     return strcmp(cells_at(rows, a, 0), cells_at(rows, b, 0)) == 0;
+}
+
+/* Returns false if the settings of this row of the summary are unknown. Otherwise, free the point. */
+static bool find_point(const struct analysis *analysis, size_t row, struct point *point) {
+    if (analysis->marks[row].point == SIZE_MAX) {
+        return false;
+    }
+    experiment_point(analysis->experiment, analysis->marks[row].point, point);
+    return true;
+}
+
+/* Whether this row of a table of the types belongs to a one-off. */
+static bool is_of_one_off(const struct analysis *analysis, const struct cells *types, size_t row) {
+    struct point point;
+    if (!find_point(analysis, point_index_find(&analysis->index, (struct cells_row){types, row}), &point)) {
+        return false;
+    }
+    bool is_one_off = load_change_is_one_off(&point.spec, cells_named(types, row, "type"));
+    point_free(&point);
+    return is_one_off;
+}
+
+enum percentile_doubt one_off_percentile_doubt(const struct analysis *analysis, const struct cells *table, size_t row,
+                                               size_t column) {
+    enum percentile_doubt doubt = percentile_doubt(table, row, column);
+    if (doubt == PERCENTILE_SOUND || !one_off_is_in(analysis)) {
+        return doubt;
+    }
+    bool lacks_samples = doubt == PERCENTILE_FEW && !is_of_one_off(analysis, table, row);
+    return lacks_samples ? doubt : PERCENTILE_SOUND;
+}
+
+static bool starts_too_late(const struct analysis *analysis, size_t row) {
+    struct point point;
+    if (!find_point(analysis, row, &point)) {
+        return false;
+    }
+    int64_t start_ns;
+    bool is_late = load_change_last_one_off(&point.spec, &start_ns) != NULL && start_ns >= point.spec.duration_ns;
+    point_free(&point);
+    return is_late;
+}
+
+/* Whether the transactions have waited far less than they would in a total outage of the same length. */
+static bool is_partial(const struct analysis *analysis, const struct one_off_stall *stall) {
+    struct point point;
+    if (stall->seconds == 0 || !find_point(analysis, stall->row, &point)) {
+        return false;
+    }
+    const struct cells_row *means = &(struct cells_row){&analysis->summary.cells, stall->row};
+    double runs = cells_read_value(means, "replications");
+    double tps = cells_read_value(means, "throughput_tps");
+
+    /* In an outage, the waiters pile up at the usual rate, until no client or connection is left. */
+    double half_stall_s = stall->seconds * runs / (double)sum_of(&stall->waits, BLAME_STALL).count / 2;
+    double waiters = (double)demand_of(&point.spec).clients + demand_last_rate(&point.spec) * half_stall_s;
+    waiters = fmin(waiters, tps * half_stall_s);
+    if (point.spec.system.mpl != OPTION_UNLIMITED) {
+        waiters = fmin(waiters, (double)point.spec.system.mpl);
+    }
+    point_free(&point);
+
+    double waited_s = sum_of(&stall->waits, BLAME_STATEMENT).wait_ns / 1e9 / runs;
+    double queued_s = fmax(cells_read_value(means, "admission_mean_ms") / 1e3 * cells_read_value(means, "commits"), 0);
+    double timed_out_s = fmax(cells_read_value(means, "aborts_timeout"), 0) * half_stall_s;
+    return waited_s + queued_s + timed_out_s < WHOLE_SHARE * waiters * stall->seconds;
 }
 
 struct one_off_stall one_off_find(const struct analysis *analysis, const struct cells *rows, size_t first) {
@@ -45,7 +123,7 @@ struct one_off_stall one_off_find(const struct analysis *analysis, const struct 
 
     for (size_t row = first; row < rows->rows; row++) {
         size_t point = point_index_find(&analysis->index, (struct cells_row){rows, row});
-        if (point == 0 || !has_same_algorithm(rows, row, first)) {
+        if (point == 0 || !has_same_algorithm(rows, row, first) || starts_too_late(analysis, point)) {
             continue;
         }
 
@@ -61,6 +139,7 @@ struct one_off_stall one_off_find(const struct analysis *analysis, const struct 
             blames_free(&waits);
         }
     }
+    longest.is_partial = is_partial(analysis, &longest);
     return longest;
 }
 
@@ -81,12 +160,11 @@ static struct shortfall_type find_failure(const struct analysis *analysis, const
     struct point_index types = point_index_new(&analysis->types.cells, cells_keys(summary));
     struct shortfall_type failed = {0};
     for (size_t row = 1; row < summary->rows && failed.name == NULL; row++) {
-        if (analysis->marks[row].point == SIZE_MAX || !has_same_algorithm(summary, row, stall->row)) {
+        struct point point;
+        if (!has_same_algorithm(summary, row, stall->row) || !find_point(analysis, row, &point)) {
             continue;
         }
 
-        struct point point;
-        experiment_point(analysis->experiment, analysis->marks[row].point, &point);
         struct point_rows rows = {.types.cells = point_index_rows(&types, (struct cells_row){summary, row}),
                                   .blames = rows_waits_blames(summary, row, &analysis->waits.cells)};
         struct shortfall_evidence work = point_rows_work(&rows, &point.spec);
@@ -103,6 +181,14 @@ static struct shortfall_type find_failure(const struct analysis *analysis, const
     }
     point_index_free(&types);
     return failed;
+}
+
+void one_off_add_subject(const struct one_off_stall *stall, const char *algorithm, struct text *out) {
+    if (algorithm == NULL) {
+        text_add(out, stall->is_partial ? "Part of the traffic " : "The traffic ");
+    } else {
+        text_add(out, "With %s, %sthe traffic ", algorithm, stall->is_partial ? "part of " : "");
+    }
 }
 
 void one_off_add_length(const struct analysis *analysis, const struct one_off_stall *stall, struct text *out) {
@@ -150,19 +236,20 @@ void one_off_add_title(const struct analysis *analysis, const struct cells *rows
     }
 
     bool has_several = cells_vary(rows, 0);
+    bool follows_whole = false; /* the previous sentence is about the whole traffic */
     for (size_t row = 1; row < rows->rows; row++) {
         struct one_off_stall stall = one_off_find(analysis, rows, row);
         if (stall.row == 0) {
             continue;
         }
 
-        if (!has_several) {
-            text_add(out, "The traffic ");
-        } else if (out->length == 0) {
-            text_add(out, "With %s, the traffic ", cells_at(rows, row, 0));
+        text_add(out, "%s", out->length > 0 ? ". " : "");
+        if (follows_whole && !stall.is_partial) {
+            text_add(out, "With %s, it ", cells_at(rows, row, 0));
         } else {
-            text_add(out, ". With %s, it ", cells_at(rows, row, 0));
+            one_off_add_subject(&stall, has_several ? cells_at(rows, row, 0) : NULL, out);
         }
+        follows_whole = !stall.is_partial;
         one_off_add_length(analysis, &stall, out);
         if (!has_several) {
             add_cause(&stall, out);

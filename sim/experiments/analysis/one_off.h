@@ -6,16 +6,22 @@
 #define CCSIM_EXPERIMENTS_ANALYSIS_ONE_OFF_H
 
 #include "sim/experiments/analysis/analysis.h"
+#include "sim/experiments/analysis/percentile.h"
 
 struct one_off_stall {
-    size_t row;          /* of the summary; 0 if no run has looked for stalls */
-    double seconds;      /* the mean over the runs of that point */
-    double least_s;      /* the same mean at the algorithm's point with the shortest stall */
+    size_t row;      /* of the summary; 0 if no run has looked for stalls, or the runs end before a one-off starts */
+    double seconds;  /* the mean over the runs of that point */
+    double least_s;  /* the same mean at the algorithm's point with the shortest stall */
+    bool is_partial; /* much of the traffic went on meanwhile */
     struct blames waits; /* of that point. Free them with blames_free */
 };
 
 /* Whether any run has looked for stalls. */
 bool one_off_is_in(const struct analysis *analysis);
+/* Like percentile_doubt, but without the doubts that a longer run cannot remove. It would only dilute a stall, and a
+ * one-off would still run once. */
+enum percentile_doubt one_off_percentile_doubt(const struct analysis *analysis, const struct cells *table, size_t row,
+                                               size_t column);
 /* `rows` are rows of the summary, and `first` is one of them. Finds nothing unless it is the first of its algorithm. */
 struct one_off_stall one_off_find(const struct analysis *analysis, const struct cells *rows, size_t first);
 /* The time of all stalls in this list, which sums up this many runs. NaN if they have not looked for stalls. */
@@ -23,6 +29,8 @@ double one_off_seconds(const struct blames *blames, double runs);
 
 /* Adds a time such as "4.0 s" or "30 ms". */
 void one_off_add_time(double seconds, struct text *out);
+/* Adds "The traffic ", or "With mysql, part of the traffic ". `algorithm` may be NULL. */
+void one_off_add_subject(const struct one_off_stall *stall, const char *algorithm, struct text *out);
 /* Adds "stalled for 4.0 s", or "did not stall". */
 void one_off_add_length(const struct analysis *analysis, const struct one_off_stall *stall, struct text *out);
 /* Adds ", and migrate gave up" or the like, if a one-off has not succeeded. */

@@ -62,11 +62,7 @@ void report_stall_add_lines(const struct analysis *analysis, struct text *out) {
             continue;
         }
 
-        if (cells_vary(summary, 0)) {
-            text_add(out, "With %s, the traffic ", cells_at(summary, row, 0));
-        } else {
-            text_add(out, "The traffic ");
-        }
+        one_off_add_subject(&stall, cells_vary(summary, 0) ? cells_at(summary, row, 0) : NULL, out);
         one_off_add_length(analysis, &stall, out);
         add_causes(&stall, out);
         bool has_verdict = analysis_verdict(analysis)[0] != '\0'; /* it describes a failure in full */

@@ -40,6 +40,34 @@ alter='ALTER TABLE item ADD COLUMN note text'
     [[ $output == *"stalled for at least 1.5 s"*"did not end. Set a longer --duration"* ]]
 }
 
+@test "a migration makes no percentile doubtful, and its backlog is no overload" {
+    app app.sql "$alter;"
+    run -0 "$ccsim" run app.sql -a postgres --rate 200 --no-plot
+    [[ $output != *"~"* ]]
+    run -0 "$ccsim" run app.sql -a postgres --rate 200 -T 3500ms --no-plot
+    [[ $output == *"Set a longer --duration"* && $output != *overloaded* && $output != *"Lower --rate"* ]]
+}
+
+@test "a run that ends before the migration says nothing about a stall" {
+    app app.sql "$alter;"
+    run -0 "$ccsim" run app.sql -a postgres -c 4 -T 1500ms --no-plot
+    [[ $output == *"starts too late"* && $output != *stall* ]]
+}
+
+@test "a backfill of a few rows stalls only part of the traffic" {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, sold int);' \
+        'INSERT INTO item SELECT i, 0 FROM generate_series(1, 100) i;' \
+        '-- transaction buy' '\set id random(1, 100)' 'UPDATE item SET sold = sold + 1 WHERE id = :id;' \
+        '-- transaction backfill, at 1s' 'BEGIN; UPDATE item SET sold = 0 WHERE id <= 5;' '\sleep 3 s' 'COMMIT;' >app.sql
+    run -0 "$ccsim" run app.sql -a postgres --rate 200 -o out
+    [[ $output == *"Part of the traffic stalled for "* ]]
+    grep -q 'Part of the traffic stalled for' out/overview.svg
+
+    # The waiters soon hold all connections.
+    run -0 "$ccsim" run app.sql -a postgres --rate 200 --pool 2 --no-plot
+    [[ $output == *"The traffic stalled for "* ]]
+}
+
 @test "two versions each get their stall" {
     app plain.sql "$alter;" "UPDATE item SET note = 'x';"
     app brief.sql "SET lock_timeout = '500ms';" "$alter;" "UPDATE item SET note = 'x';" '\retry'
