@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/analysis/long_scan.h"
 #include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/config/own_file.h"
@@ -52,6 +53,17 @@ static struct run_spec shortened(const struct bottleneck_evidence *evidence, str
     return spec;
 }
 
+/* Under arrivals, the transactions that retry have piled up over a whole run. A stall gives a sample as many at once. */
+static void start_with_backlog(const struct bottleneck_evidence *evidence, struct run_spec *spec) {
+    bool is_overloaded = demand_of(spec).is_open && mark_is_overloaded(evidence->read, evidence->row, spec);
+    bool is_by_aborts = bottleneck_words[bottleneck_judge(evidence, spec).cause].is_by_aborts;
+    if (is_overloaded && is_by_aborts && length_has_constant_load(spec)) {
+        spec->system.stall_at_ns = 0;
+        spec->system.stall_ns = (int64_t)(1e9 * bottleneck_metric(evidence, "active_mean") / demand_last_rate(spec));
+        spec->warmup_ns += spec->system.stall_ns;
+    }
+}
+
 /* Deadlocks may be rare and last for seconds, so the start of a run does not show what they cost. */
 static bool repeats_whole_run(const struct bottleneck_evidence *evidence) {
     return bottleneck_may_have_deadlocks(evidence) && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
@@ -68,6 +80,7 @@ static bool sample(const struct bottleneck_evidence *evidence, struct run_spec s
         spec.warmup_ns = pilot_warmup_ns(&spec);
     } else {
         spec = shortened(evidence, spec);
+        start_with_backlog(evidence, &spec);
     }
     spec.series_ns = 0;
     spec.batches = 0;
