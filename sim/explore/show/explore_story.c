@@ -524,6 +524,7 @@ static void find_reason(struct explore_story_replay *replay, const struct explor
         story->loses_update = !blames_reader && add_stale_read(replay, finding, &words);
     } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
+        story->is_syntax_error = sql_words_statement(play, fault->statement)->statement->rejected != NULL;
     }
 
     bool lacks_reason = words.length == 0 && story->why.length == 0;

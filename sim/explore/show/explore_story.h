@@ -8,7 +8,7 @@
 struct explore_story {
     struct text steps; /* a line for each statement */
     struct text why;   /* the reason for the fault, in sentences. A deadlock has a line for each wait */
-    bool loses_update;
+    bool loses_update, is_syntax_error;
 };
 
 /* Plays the example under the algorithm and the options of `input`. */

@@ -146,7 +146,8 @@ static bool sorts_by_hidden_column(const struct sql_query *query) {
 
 void sql_inexact_check_query(const struct sql_unit *unit, const struct sql_query *query) {
     bool checks_order = unit->dialect == SQL_POSTGRES || unit->dialect == SQL_MYSQL;
-    if (checks_order && query->distinct && sorts_by_hidden_column(query)) {
+    bool merges_whole_rows = query->distinct && query->distinct_on.count == 0;
+    if (checks_order && merges_whole_rows && sorts_by_hidden_column(query)) {
         sql_values_note(unit->values,
                         "the server may reject a SELECT DISTINCT that sorts by a value which it does not return");
     }

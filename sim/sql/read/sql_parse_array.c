@@ -34,7 +34,8 @@ static struct sql_expr *read_element(struct sql_parser *parser, struct sql_place
 }
 
 static void refuse_array(struct sql_parser *parser, const struct sql_expr *array) {
-    sql_stop_unmodelled(parser, array->place, "ccsim does not model this array; write ARRAY[a, b] or IN (a, b)");
+    sql_stop_unmodelled(parser, array->place,
+                        "ccsim does not model this array here, only a flat list of elements such as ARRAY[a, b]");
 }
 
 struct sql_exprs sql_array_elements(struct sql_parser *parser, const struct sql_expr *array) {

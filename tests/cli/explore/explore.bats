@@ -312,3 +312,10 @@ CASES
     run -2 ccsim explore gap_deadlock
     says 'ccsim explore gap_deadlock.sql'
 }
+
+@test "a syntax error gets no advice to add a test" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'T1: SELECT * FROM t;' \
+        'T2: INSERT INTO t VALUES (1) ON CONFLICT (id) DO NOTHING;' >upsert.sql
+    run -0 "$ccsim" explore upsert.sql -a mysql
+    [[ $output == *"SQL syntax"* && $output != *"add that test"* ]]
+}
