@@ -286,5 +286,5 @@ loads_of() { first_values "$1_id" | wc -w; }
     printf '%s\n' '-- transaction read' 'SELECT n FROM quiet;' '\sleep 5 ms' '-- transaction migrate, at 100ms' \
         'ALTER TABLE quiet ADD COLUMN note text;' 'CREATE INDEX by_n ON item (n);' >app.sql
     run -0 "$ccsim" run app.sql --on "$url" --existing-tables -c 2 -T 3s --runs 2 --no-plot --require met
-    [[ $output == *"The traffic "*stall* ]]
+    [[ $output == *" traffic "*stall* ]]
 }
