@@ -85,7 +85,7 @@ bars() { awk -F, -v end="$2" '$4 ~ /^(useful|aborted|unknown)$/ && $5 < end { pr
         [ ! -s said ]
         grep -qE '>Locking \(2pl\): [0-9]+ commits, [0-9] abort' out/timeline.svg
         grep -qE '>Optimistic \(occ\): [0-9]+ commits, [0-9]{2} aborts' out/timeline.svg
-        for words in 'useful work' 'aborted work' blocked 'retry delay'; do
+        for words in 'useful work' 'aborted work' 'lock wait' 'retry delay'; do
             grep -q ">$words<" out/timeline.svg
         done
         absent unknown out/timeline.svg
@@ -147,7 +147,7 @@ bars() { awk -F, -v end="$2" '$4 ~ /^(useful|aborted|unknown)$/ && $5 < end { pr
     "$ccsim" run "$root/tests/configs/six_on_hot_row.ini" -a 2pl,occ -c 8 -T 1 --set restart.delay=5ms -o out -q \
         --set 'figure.time.y=time_lock_wait_ms time_restart_ms time_aborted_ms' --set 'figure.time.names=2pl: Locks'
     colour() { sed -n "s/.*rgb '\(#[0-9a-f]*\)' title '$1'.*/\1/p" out/timeline.gp; }
-    for cause in blocked 'retry delay' 'aborted work'; do
+    for cause in 'lock wait' 'retry delay' 'aborted work'; do
         grep -q "fillcolor rgb '$(colour "$cause")'.* title '$cause'" out/time.gp
     done
     grep -qF -- "--aborted: $(colour 'aborted work');" "$root/page/page.css"
