@@ -10,8 +10,9 @@
 #include "sim/experiments/stats/load_change.h"
 
 constexpr size_t TITLE_STATEMENT_BYTES = 48;
-constexpr double SAME_SHARE = 0.9;  /* points whose stalls differ less get one number */
-constexpr double WHOLE_SHARE = 0.7; /* of the waiting in a total outage. The rest allows for chance */
+constexpr double SAME_SHARE = 0.9; /* points whose stalls differ less get one number */
+/* Of the waiting that is_partial expects in a total outage. Random think times alone can lower that share to 0.57. */
+constexpr double WHOLE_SHARE = 0.4;
 
 bool one_off_is_in(const struct analysis *analysis) {
     const struct cells *waits = &analysis->waits.cells;

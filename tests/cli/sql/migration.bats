@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # What `run` says about a migration under load.
 
+bats_require_minimum_version 1.5.0
 load ../common
 
 # app FILE LINES...: the lines are the script of the migration, which meets a report that lasts 2 s longer.
@@ -46,6 +47,14 @@ alter='ALTER TABLE item ADD COLUMN note text'
     [[ $output != *"~"* ]]
     run -0 "$ccsim" run app.sql -a postgres --rate 200 -T 3500ms --no-plot
     [[ $output == *"Set a longer --duration"* && $output != *overloaded* && $output != *"Lower --rate"* ]]
+}
+
+@test "a table lock stalls the whole traffic, also of clients that pause" {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY);' 'INSERT INTO item VALUES (1);' \
+        '-- transaction look' 'SELECT count(*) FROM item;' \
+        '-- transaction migrate, at 3s' 'BEGIN; ALTER TABLE item ADD note text;' '\sleep 2 s' 'COMMIT;' >app.sql
+    run -0 "$ccsim" run app.sql -a postgres -c 200 --think-time 'exp(1s)' --no-plot
+    [[ $output == *"The traffic stalled for 2.0 s"* ]]
 }
 
 @test "a run that ends before the migration says nothing about a stall" {
