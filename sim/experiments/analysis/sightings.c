@@ -52,7 +52,7 @@ struct sightings sightings_of(const struct run_spec *spec, const struct run_resu
         } else if (queue->is_known || queue->is_watched) {
             sightings.idle_queues |= 1u << i;
         }
-        if (!queue->count.defers_load) {
+        if (!queue->count.may_fall_behind) {
             sightings.loaded_queues |= 1u << i;
         }
     }
@@ -130,7 +130,7 @@ struct unseen sightings_find_idle_workers(struct sightings sightings, const stru
             return unseen_of(UNSEEN_JOBS, "the workers of %s never took a job", name);
         }
         if ((worker.queues & ~sightings.loaded_queues) != 0) {
-            return unseen_of(UNSEEN_JOBS, "many jobs of %s are due only after the runs", name);
+            return unseen_of(UNSEEN_DELAY, "many jobs of %s are due only after the runs", name);
         }
     }
     return (struct unseen){0};

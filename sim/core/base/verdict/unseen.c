@@ -10,6 +10,7 @@
 static const char *const remedies[UNSEEN_KINDS] = {
     [UNSEEN_PAUSE] = "Make it more likely, or make the runs longer",
     [UNSEEN_JOBS] = "Let jobs become due within the runs",
+    [UNSEEN_DELAY] = "Shorten their delay, or set a longer --duration. For a clean-up, add the line `-- idle TYPE`",
     [UNSEEN_RETRY] = "The script may retry for ever, so check the condition of its \\if",
     [UNSEEN_OBJECT] = "Measure it with --on",
 };

@@ -14,7 +14,8 @@ enum unseen_kind {
     UNSEEN_NOTHING,
     UNSEEN_TYPE,   /* a transaction type hardly ran */
     UNSEEN_PAUSE,  /* a long pause behind a random draw never ran */
-    UNSEEN_JOBS,   /* the workers of a queue never took a job, or many jobs were not yet due */
+    UNSEEN_JOBS,   /* the workers of a queue never took a job */
+    UNSEEN_DELAY,  /* many jobs were not yet due */
     UNSEEN_RETRY,  /* no order and no call got past a \retry */
     UNSEEN_OBJECT, /* only one version has an object that the model skips */
     UNSEEN_CHANGE, /* only one version changes a column that both have */
