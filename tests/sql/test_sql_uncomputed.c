@@ -130,7 +130,7 @@ static void unnest_gives_a_row_for_each_position(void **state) {
         {"postgres", "A: SELECT * FROM unnest('{{1},{2}}'::int[]);", "does not model this array"},
         {"postgres", "A: SELECT * FROM unnest(ARRAY[ARRAY[1], ARRAY[2]]);", "does not model this array"},
         {"postgres", "A: SELECT to_jsonb(item) FROM t item;", "does not model the whole row item"},
-        {"postgres", "A: SELECT ids FROM t ids;", "did you mean id"},
+        {"postgres", "A: SELECT ids FROM t ids;", "no column has that name; did you mean id"},
         {"postgres", "A: SELECT position('a' IN 'ba');", "does not model the function position"},
         {"postgres", "A: SELECT unnest(ARRAY[1]) FROM t;", "does not model unnest among the items"},
     };
