@@ -10,9 +10,9 @@
 #include "sim/experiments/stats/load_change.h"
 
 constexpr size_t TITLE_STATEMENT_BYTES = 48;
-constexpr double SAME_SHARE = 0.9; /* points whose stalls differ less get one number */
-/* Of the waiting that is_partial expects in a total outage. Random think times alone can lower that share to 0.57. */
-constexpr double WHOLE_SHARE = 0.4;
+constexpr double SAME_SHARE = 0.9;      /* points whose stalls differ less get one number */
+constexpr double WHOLE_SHARE = 0.7;     /* of the waiting in a total outage. The rest allows for chance */
+constexpr double THINKING_SHARE = 0.57; /* random think times can lower that waiting to this share */
 
 bool one_off_is_in(const struct analysis *analysis) {
     const struct cells *waits = &analysis->waits.cells;
@@ -104,6 +104,9 @@ static bool is_partial(const struct analysis *analysis, const struct one_off_sta
     waiters = fmin(waiters, tps * half_stall_s);
     if (point.spec.system.mpl != OPTION_UNLIMITED) {
         waiters = fmin(waiters, (double)point.spec.system.mpl);
+    }
+    if (demand_of(&point.spec).clients > 0 && point.spec.system.think_time.takes_time) {
+        waiters *= THINKING_SHARE;
     }
     point_free(&point);
 

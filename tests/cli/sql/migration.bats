@@ -57,6 +57,14 @@ alter='ALTER TABLE item ADD COLUMN note text'
     [[ $output == *"The traffic stalled for 2.0 s"* ]]
 }
 
+@test "a migration does not show the recovery of an earlier run in its folder" {
+    app app.sql "$alter;"
+    "$ccsim" run --workload hot_row -a 2pl --rate 20 --stall 1s --no-plot -o out
+    run -0 "$ccsim" run app.sql -a postgres --rate 200 --no-plot -o out
+    [[ $output != *recover* ]]
+    [ ! -e out/recovery.csv ]
+}
+
 @test "a run that ends before the migration says nothing about a stall" {
     app app.sql "$alter;"
     run -0 "$ccsim" run app.sql -a postgres -c 4 -T 1500ms --no-plot
@@ -71,6 +79,10 @@ alter='ALTER TABLE item ADD COLUMN note text'
     run -0 "$ccsim" run app.sql -a postgres --rate 200 -o out
     [[ $output == *"Part of the traffic stalled for "* ]]
     grep -q 'Part of the traffic stalled for' out/overview.svg
+
+    sed 's/id <= 5/id <= 50/' app.sql >half.sql
+    run -0 "$ccsim" run half.sql -a postgres --rate 200 --no-plot
+    [[ $output == *"Part of the traffic stalled for "* ]]
 
     # The waiters soon hold all connections.
     run -0 "$ccsim" run app.sql -a postgres --rate 200 --pool 2 --no-plot
