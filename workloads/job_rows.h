@@ -23,7 +23,7 @@ struct job_count {
     double wait_p99_s;
     double direct_share;   /* of a queue with a source: the share of its new rows that do not come from there */
     bool has_earlier_jobs; /* the workers have taken jobs before the measured time */
-    bool may_fall_behind;  /* jobs with a long delay pile up, and may overload the workers once they are due */
+    bool defers_load;      /* jobs with a long delay pile up, so the workers have not yet got their whole load */
 };
 
 /* A server shows no rows, so the row counts of some statements must stand for the jobs. */

@@ -19,7 +19,6 @@ constexpr uint64_t SCAN_DIVISOR = 16;  /* a count that may save a scan gets this
 constexpr int64_t DELAY_DIVISOR = 4; /* a delay is long if it exceeds this part of the run so far */
 constexpr int64_t DELAY_MAX_NS = 400 * 86400 * INT64_C(1000000000); /* a row that is due later is no job */
 constexpr double DELAYED_SHARE = 0.03; /* of the taken jobs. Less further load hides in the noise of a run */
-constexpr double BUSY_MAX = 0.7; /* of the workers' time. The rest allows for delayed jobs that are delayed again */
 
 struct job_stamp {
     int64_t since_ns;  /* the time up to which the stamp is complete */
@@ -41,7 +40,6 @@ struct followed_queue {
     /* In this window. */
     double taken, waiting_ns;
     double new_rows, direct_rows; /* the latter are not inserted by a worker of the source */
-    double worker_ns, busy_ns;    /* of the workers' scripts, and of those that took a job */
     double delayed_at_start;      /* see count_delayed */
     double seeded_due;            /* the rows of the set-up that the clock has made due */
     struct histogram waits;       /* of the jobs whose stamps are gone */
@@ -55,9 +53,7 @@ struct job_write {
 struct job_writes {
     struct job_write *items;
     size_t count, capacity;
-    size_t type;      /* of its transaction */
-    int64_t begun_ns; /* of its script. It is 0 before the client's first one */
-    unsigned served;  /* the bit set of the queues from which that script has taken a job */
+    size_t type; /* of its transaction */
 };
 
 struct sql_jobs {
@@ -270,9 +266,7 @@ static void count_new_row(const struct sql_jobs *jobs, struct followed_queue *qu
 }
 
 /* Each row that existed before the commit has a stamp. So a row without one is new. */
-static void after_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key,
-                         struct job_writes *attempt) {
-    size_t type = attempt->type;
+static void after_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key, size_t type) {
     int64_t now_ns = sql_server_now_ns(jobs->server);
     struct committed_row row = read_row(queue, key);
     struct job_stamp *stamp = find_stamp(queue, key);
@@ -290,7 +284,6 @@ static void after_commit(const struct sql_jobs *jobs, struct followed_queue *que
     if (has_waited && !stamp->waits && is_worker(queue, type)) {
         stamp->taken_ns = now_ns;
         queue->taken++;
-        attempt->served |= 1U << (queue - jobs->queues);
     }
     if (stamp->waits) {
         return;
@@ -328,23 +321,11 @@ static struct job_writes *rows_of(struct sql_jobs *jobs, const struct sql_sessio
     return &jobs->clients.items[client->number];
 }
 
-void sql_jobs_note_script(struct sql_jobs *jobs, const struct sql_session *client, size_t type) {
+void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client, size_t type) {
     struct job_writes *rows = rows_of(jobs, client);
-    int64_t now_ns = sql_server_now_ns(jobs->server);
-    for (size_t i = 0; i < jobs->count && rows->begun_ns > 0; i++) {
-        if (is_worker(&jobs->queues[i], rows->type)) {
-            double spent_ns = (double)(now_ns - rows->begun_ns);
-            jobs->queues[i].worker_ns += spent_ns;
-            jobs->queues[i].busy_ns += (rows->served >> i & 1) != 0 ? spent_ns : 0;
-        }
-    }
-
+    rows->count = 0;
     rows->type = type;
-    rows->begun_ns = now_ns;
-    rows->served = 0;
 }
-
-void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client) { rows_of(jobs, client)->count = 0; }
 
 /* A program writes only by key. */
 void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client, const struct step *step) {
@@ -355,7 +336,7 @@ void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client,
 }
 
 void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done) {
-    struct job_writes *rows = rows_of(jobs, client);
+    const struct job_writes *rows = rows_of(jobs, client);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count && rows->count > 0; queue++) {
         if (queue->is_counted && !is_done) {
             queue->backlog = is_worker(queue, rows->type) ? count_backlog(jobs, queue) : 0;
@@ -366,7 +347,7 @@ void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *clien
 
         for (size_t i = 0; i < rows->count && !queue->is_counted; i++) {
             if (rows->items[i].table == queue->sieve.table && is_done) {
-                after_commit(jobs, queue, rows->items[i].key, rows);
+                after_commit(jobs, queue, rows->items[i].key, rows->type);
             } else if (rows->items[i].table == queue->sieve.table) {
                 before_commit(jobs, queue, rows->items[i].key);
             }
@@ -401,31 +382,19 @@ void sql_jobs_start(struct sql_jobs *jobs) {
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
         queue->has_earlier_jobs |= queue->taken > 0;
         queue->taken = queue->waiting_ns = queue->new_rows = queue->direct_rows = queue->seeded_due = 0;
-        queue->worker_ns = queue->busy_ns = 0;
         queue->delayed_at_start = count_delayed(jobs, queue);
         histogram_clear(&queue->waits);
     }
 }
 
-/* Returns by how many the delayed jobs have grown in this window, or 0 if that does not matter.
- * A lease delays its row too, but only until the job is done, so such rows do not pile up. */
-static double count_deferred(const struct sql_jobs *jobs, const struct followed_queue *queue) {
+/* A lease delays its row too, but only until the job is done, so such rows do not pile up. */
+bool sql_jobs_defers_load(const struct sql_jobs *jobs, size_t number) {
+    const struct followed_queue *queue = &jobs->queues[number];
     double delayed = count_delayed(jobs, queue);
     double due = queue->delayed_at_start + queue->seeded_due;
     double rise = delayed - due;
     bool exceeds_chance = rise * rise > 4 * (delayed + due); /* two standard deviations of the counts */
-    bool matters = rise > DELAYED_SHARE * fmax(queue->taken, 0);
-    return matters && exceeds_chance ? rise : 0;
-}
-
-bool sql_jobs_defers_load(const struct sql_jobs *jobs, size_t number) {
-    return count_deferred(jobs, &jobs->queues[number]) > 0;
-}
-
-static bool may_fall_behind(const struct sql_jobs *jobs, const struct followed_queue *queue) {
-    double deferred = count_deferred(jobs, queue);
-    bool has_spare_time = queue->busy_ns * (queue->taken + deferred) < BUSY_MAX * queue->worker_ns * queue->taken;
-    return deferred > 0 && !has_spare_time;
+    return rise > DELAYED_SHARE * fmax(queue->taken, 0) && exceeds_chance;
 }
 
 /* ---- The end of the run ---- */
@@ -476,5 +445,5 @@ struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number) {
                               .wait_p99_s = p99_ns >= 0 ? (double)p99_ns / 1e9 : (double)NAN,
                               .direct_share = queue->direct_rows / fmax(queue->new_rows, 1),
                               .has_earlier_jobs = queue->has_earlier_jobs,
-                              .may_fall_behind = may_fall_behind(jobs, queue)};
+                              .defers_load = sql_jobs_defers_load(jobs, number)};
 }

@@ -22,10 +22,8 @@ void sql_jobs_free(struct sql_jobs *jobs); /* only this function accepts NULL */
 
 /* A measured window starts, and replaces any earlier one. */
 void sql_jobs_start(struct sql_jobs *jobs);
-/* The client starts the script of this type, which can have several transactions. */
-void sql_jobs_note_script(struct sql_jobs *jobs, const struct sql_session *client, size_t type);
 /* These follow one attempt of a client. Unless it is aborted, the last is called just before and after its commit. */
-void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client);
+void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client, size_t type);
 void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client, const struct step *step);
 void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done);
 /* As workload_watch.defers_load and counts_jobs. */

@@ -52,7 +52,7 @@ struct sightings sightings_of(const struct run_spec *spec, const struct run_resu
         } else if (queue->is_known || queue->is_watched) {
             sightings.idle_queues |= 1u << i;
         }
-        if (!queue->count.may_fall_behind) {
+        if (!queue->count.defers_load) {
             sightings.loaded_queues |= 1u << i;
         }
     }

@@ -11,7 +11,7 @@ struct sightings {
     uint64_t seen_pauses;  /* the pause has run, and the measured window has a transaction of its length */
     unsigned idle_queues;  /* no worker has taken a job */
     unsigned served_queues;
-    unsigned loaded_queues; /* the workers have got their whole load, or have ample time for the delayed jobs */
+    unsigned loaded_queues; /* the workers have got their whole load, also the delayed jobs */
 };
 
 struct sightings sightings_of(const struct run_spec *spec, const struct run_result *result);
