@@ -219,7 +219,7 @@ static void delayed_jobs_must_have_become_due(void **state) {
     const char *demand = "[rates]\npost = 10/s\nurgent = 30/s\n[clients]\nwork = 1";
     check_load(demand, QUEUE("1 minute") JOB_AT_ONCE, "many jobs of work are due only after the runs");
     check_load(demand, QUEUE("4 seconds") JOB_AT_ONCE, NULL);
-    check_load(demand, QUEUE("10 years") JOB_AT_ONCE, NULL);
+    check_load(demand, QUEUE("1 hour") JOB_AT_ONCE, NULL);
     check_load(demand, SEEDED_QUEUE(DUE_EACH_TENTH_OF_A_SECOND, "1 minute") JOB_AT_ONCE, NULL);
 }
 

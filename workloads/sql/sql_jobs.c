@@ -17,7 +17,7 @@ constexpr uint64_t WORK_FACTOR = 16;   /* and this many times that of the client
 constexpr uint64_t SCAN_DIVISOR = 16;  /* a count that may save a scan gets this share of the scan's work */
 
 constexpr int64_t DELAY_DIVISOR = 4; /* a delay is long if it exceeds this part of the run so far */
-constexpr int64_t DELAY_MAX_NS = 400 * 86400 * INT64_C(1000000000); /* a row that is due later is no job */
+constexpr int64_t DELAY_MAX_NS = 900 * INT64_C(1000000000); /* convention: later jobs are another time's load */
 constexpr double DELAYED_SHARE = 0.03; /* of the taken jobs. Less further load hides in the noise of a run */
 
 struct job_stamp {
