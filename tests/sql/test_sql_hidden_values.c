@@ -170,7 +170,17 @@ static bool can_hide(const char *sql, const char *at, size_t length) {
     return length == strlen("NULL") && begins_with(at, "NULL") && follows_sign;
 }
 
+/* ccsim assumes that an uncomputed value fits its column, so it cannot give this error. */
+static bool has_too_long_value(const json_t *step) {
+    const char *code = json_string_value(json_object_get(step, "code"));
+    return code != NULL && (strcmp(code, "1406") == 0 || strcmp(code, "22001") == 0);
+}
+
 static void find_literals(json_t *step, struct literal_places *places) {
+    if (has_too_long_value(step)) {
+        return;
+    }
+
     const char *sql = json_string_value(json_object_get(step, "sql"));
     bool writes = begins_with(sql, "INSERT") || begins_with(sql, "UPDATE");
     if (!writes && !begins_with(sql, "SELECT") && !begins_with(sql, "DELETE") && !begins_with(sql, "WITH")) {
