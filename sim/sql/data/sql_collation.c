@@ -7,6 +7,7 @@
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/sql/data/sql_object.h"
+#include "sim/sql/data/sql_uncomputed.h"
 
 enum { FIRST_LETTER = 0xc0, END_OF_LATIN_1 = 0x100, END_OF_LETTERS = 0x180 };
 
@@ -185,9 +186,9 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
 }
 
 /* Packs the start of a text into an integer for fast sorting. The top byte is the collation (`detail`) plus 1, and
- * the rest are the weights of the first seven bytes. Returns 0 unless the value is a text that begins in ASCII. */
+ * the rest are the weights of the first seven bytes. Returns 0 unless the value is a computed text that begins in ASCII. */
 int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
-    if (sql_kind_of(values, value) != SQL_TEXT) {
+    if (sql_is_uncomputed(values, value) || sql_kind_of(values, value) != SQL_TEXT) {
         return 0;
     }
 
